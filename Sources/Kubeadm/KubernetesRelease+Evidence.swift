@@ -13,8 +13,8 @@ extension KubernetesRelease {
   /// What the rules for this version rest on.
   public var evidence: Evidence {
     switch version.minor {
-    case 20: .compared
-    case 28...37: .recorded
+    case 20...25, 29...34: .compared
+    case 28, 35...37: .recorded
     default: .derived
     }
   }

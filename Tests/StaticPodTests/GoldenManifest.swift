@@ -79,8 +79,9 @@ struct GoldenManifest: Sendable, CustomTestStringConvertible {
         "image",
         member: { member in
           member.imageRepository = "registry.example.com:5000/mirror"
-          member.imageTag = "3.4.27-1"
-          member.image = "registry.example.com:5000/mirror/etcd:3.4.27-1"
+          let tag = kubernetes.minor < 22 ? "3.4.27-1" : "3.5.27-1"
+          member.imageTag = tag
+          member.image = "registry.example.com:5000/mirror/etcd:\(tag)"
         }),
       make(
         "extra-arguments",

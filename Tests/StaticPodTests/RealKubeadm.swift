@@ -5,7 +5,7 @@ import Testing
 
 /// A real kubeadm, run as root in its own folder: the one in `QUORATE_KUBEADM`, or the lab's.
 ///
-/// It needs no namespace and touches nothing outside its folder, because kubeadm is one static program.
+/// It needs no namespace and touches nothing outside its folder, which is its root.
 struct RealKubeadm {
   /// Its path; nil if there is none, or if the tests do not run as root.
   static let path: String? = {
@@ -28,6 +28,10 @@ struct RealKubeadm {
       let copied = await LocalProgram.run(["cp", "--", path, root + "/kubeadm"])
       try #require(copied.status == 0)
     }
+    // The project's own builds are static, but conda-forge's need the C library, or at least its loader.
+    let libraries =
+      "ldd \"$0\" /bin/sh | grep -v ':$' | grep -o '/[^ ]*' | sort -u | xargs -r cp --parents --target-directory=\"$1\""
+    try #require(await LocalProgram.run(["sh", "-c", libraries, path, root]).status == 0)
   }
 
   /// Removes the folder.

@@ -77,7 +77,8 @@ import Testing
   @Test(.enabled(if: getenv("QUORATE_RECORD") != nil)) func `Record the golden files`() async throws {
     let kubeadm = try await RealKubeadm()
     let version = try await kubeadm.version()
-    for golden in GoldenManifest.all(kubernetes: version) {
+    for golden in GoldenManifest.all(kubernetes: version)
+    where version.minor == 20 || GoldenManifestTests.mainCases.contains(golden.name) {
       let (configuration, _) = try await golden.files()
       let manifest = try await kubeadm.manifest(configuration: configuration)
       try await GoldenManifest.record(configuration, as: "kubeadm-\(version)/\(golden.name).kubeadmcfg.yaml")

@@ -16,10 +16,10 @@ struct EtcdPod {
   init(member: MemberContext, release: KubernetesRelease) {
     let host = member.host
     form = EtcdPodForm(kubernetes: release.version)
-    probes = form.probes(for: member.etcdVersion)
+    probes = form.probes(for: member.etcdInImage)
     // kubeadm builds the annotation from the address alone and ignores the arguments.
     advertisedClientURL = NetworkEndpoint(address: host.address, port: 2379).url()
-    let flags = EtcdFlags(of: member, release: release, etcd: member.etcdVersion)
+    let flags = EtcdFlags(of: member, release: release, etcd: member.etcdInImage)
     command = ["etcd"] + flags.commandLine
     image = member.image
     let given = EtcdFlags.overrides(of: member).first { $0.name == "listen-metrics-urls" }
@@ -133,5 +133,13 @@ struct EtcdPod {
       let scalar = GoYAML.scalar(value, column: indent + key.unicodeScalars.count, indent: inner + 2)
       line(indent, key + scalar)
     }
+  }
+}
+
+extension MemberContext {
+  /// The etcd that the pod runs. A tag in the configuration decides it, if it is a version of etcd.
+  fileprivate var etcdInImage: Version {
+    guard let tagged = imageTag.flatMap({ Version($0) }), tagged.major == 3 else { return etcdVersion }
+    return tagged
   }
 }
