@@ -23,6 +23,10 @@ import Testing
       try await put("configmaps/shop/settings", "newer")
       try await put("configmaps/shop/offers", "new")
 
+      let diff = try await someone.quorate("snapshot", "diff", "backup.db", "--detailed-exit-code")
+      #expect(diff.status == 2 && diff.output.contains("1 came, 2 went, 1 changed"), "\(diff.everything)")
+      #expect(try await someone.run("find", "home", "-name", "*.db*").output == "")
+
       // Without a terminal and without --yes, the plan is shown and nothing is done.
       let asked = try await someone.quorate("restore", "backup.db", "--only", "configmaps/shop/")
       #expect(asked.status == 1 && asked.output.contains("+ configmaps shop/hours"), "\(asked.everything)")

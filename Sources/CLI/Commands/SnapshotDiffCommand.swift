@@ -1,23 +1,28 @@
 internal import ArgumentParser
+internal import QuorateConfiguration
 internal import QuorateCore
 
-/// `quorate snapshot diff`: what came, went and changed between two snapshots.
+/// `quorate snapshot diff`: what came, went and changed between two snapshots, or since one.
 struct SnapshotDiffCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "diff", abstract: "Shows which Kubernetes objects differ between two snapshots; reaches no host.",
+    commandName: "diff", abstract: "Shows which Kubernetes objects differ between two snapshots, or since one.",
     discussion: """
       First how many came (+), went (-) and changed (~), by kind and namespace, then each of them. What an object says is never \
       shown. Keys that are not those of Kubernetes' objects are listed as keys.
 
+      With one snapshot, it is compared with the running cluster. With two, no host is reached.
+
       Exits with 2 when something differs and --detailed-exit-code is given.
       """)
 
-  @Argument(help: "The earlier snapshot.")
+  @Argument(help: "The earlier snapshot: a file, or s3://BUCKET/FOLDER/NAME.")
   var before: String
 
-  @Argument(help: "The later snapshot.")
-  var after: String
+  @Argument(help: "The later snapshot. The default is the cluster as it is now.")
+  var after: String?
 
+  @OptionGroup var configuration: ConfigurationOptions
+  @OptionGroup var connection: ConnectionOptions
   @OptionGroup var outputOptions: OutputOptions
 
   @Option(name: .long, help: "Only objects of this namespace; may be given more than once.")
@@ -44,15 +49,34 @@ struct SnapshotDiffCommand: AsyncParsableCommand {
     let keys = ObjectKeys(prefix: prefix)
     let filter = ObjectFilter(namespaces: namespace.separatedAtCommas, kinds: kind.separatedAtCommas)
     var differs = false
-    do throws(RunFailure) {
+    let cluster = after == nil ? try configuration.load(console) : nil
+    let title = after ?? "the cluster"
+    var copies = TemporarySnapshots()
+    do {
       var words: [String]?
       if let through { words = try CommandWords.split(through, option: "--through") }
-      console.transient("reading \(before) and \(after)")
-      let compared = try await SnapshotComparing(through: words, keys: keys, filter: filter).compare(before, after)
+      // Standard input can be read only once.
+      let isStored = [before, after ?? ""].contains { SnapshotPlace.parts(of: $0) != nil }
+      let known = cluster ?? (isStored ? configuration.readIfPresent() : nil)
+      let earlier = try await copies.path(of: before, configuration: known)
+      let later: String
+      if let (spec, loaded) = cluster {
+        // No snapshot is taken for a mistyped name.
+        _ = try SnapshotForm(of: earlier)
+        later = try await copies.take(
+          by: RunDriver(spec: spec, loaded: loaded, console: console, connection: connection))
+      } else {
+        later = try await copies.path(of: title, configuration: known)
+      }
+      console.transient("reading \(before) and \(title)")
+      let compared = try await SnapshotComparing(through: words, keys: keys, filter: filter).compare(earlier, later)
+      await copies.remove()
       differs = compared.difference.counts.total > 0
       if !filter.isEmpty, !differs, compared.difference.same == 0 { tellOfNothing(console) }
-      try SnapshotDifferenceText(console: console, keys: keys).show(compared, from: before, to: after, isBrief: brief)
+      try SnapshotDifferenceText(console: console, keys: keys).show(compared, from: before, to: title, isBrief: brief)
     } catch {
+      await copies.remove()
+      guard let error = error as? RunFailure else { throw error }
       ProblemReport(console: console).report(error, now: "the snapshots were only read")
       throw console.end(ExitStatus(of: [error.code]).code)
     }
