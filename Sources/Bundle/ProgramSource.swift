@@ -7,7 +7,9 @@ package enum ProgramSource {
   package static func supply(
     of spec: ClusterSpec, for request: PlanRequest, report: @escaping @Sendable (DownloadEvent) -> Void = { _ in }
   ) throws(RunFailure) -> (any ProgramSupply)? {
-    guard request.traits.installsPrograms, let installation = spec.installation, installation.source != .hosts else {
+    guard request.traits.installsPrograms || request.traits.exchangesPrograms, let installation = spec.installation,
+      installation.source != .hosts
+    else {
       return nil
     }
     return try ProgramSupplies.make(installation, cacheFolder: try ThisMachine.cacheFolder(), report: report)

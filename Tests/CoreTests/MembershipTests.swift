@@ -212,6 +212,11 @@ import Testing
     #expect(wiped.joining.map(\.replaces?.reason) == [.dataLost])
   }
 
+  @Test func `Advice that leaves one voter says so`() throws {
+    let steps = HostSteps(host: "b", steps: [.etcd(.remove(try #require(EtcdID(2)), name: "b"))])
+    #expect(steps.acceptingDowntime.hasSuffix("one voter is left then. If it fails, the cluster is down"))
+  }
+
   @Test func `Of members that serve without their data, at most one is out at a time`() throws {
     let wiped = try membership(["a", "b", "c"], facts(["a", "b", "c"], serving: ["a", "b", "c"]), withData: ["a"])
     #expect(wiped.removing.isEmpty && wiped.joining.map(\.replaces?.member.name) == ["b", "c"])

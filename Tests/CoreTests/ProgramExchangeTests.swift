@@ -38,6 +38,7 @@ import Testing
     }
     var there = FilesOnHost()
     there.seen[folder + "/etcd"] = ObservedFile(kind: .regular, mode: 0o755, fingerprint: "seen")
+    for path in (folder + "/etcd").foldersAbove { there.seen[path] = ObservedFile(kind: .folder) }
     there.sums[folder + "/etcd"] = old
     let installation = HostInstallation(
       items: [HostInstallation.Item(name: "etcd", version: "v3.5.16", bytes: 20_000_000, origin: "a mirror")],
@@ -54,8 +55,8 @@ import Testing
       input.hosts[index].observed.answers.byKey[layout.installedRecord] = .file(
         ObservedFile(kind: .regular, mode: 0o600, fingerprint: "record", content: json))
       input.exchanges[name] = ProgramExchange(
-        host: name, program: "etcd", path: folder + "/etcd", present: Version(3, 4, 23), version: version,
-        questions: [], planned: isFetched ? PlannedInstallation(installation: installation, there: there) : nil)
+        programs: [.init(name: "etcd", path: folder + "/etcd", present: Version(3, 4, 23), version: version)],
+        planned: isFetched ? PlannedInstallation(installation: installation, there: there) : nil)
     }
     return input
   }

@@ -121,6 +121,7 @@ import Testing
       #expect(restored.status == 0, "\(restored.everything)")
       #expect(
         restored.output.contains("No member has more of the cluster's data than infra1"), "\(restored.everything)")
+      #expect(restored.output.contains("No further snapshot") && !restored.errorOutput.contains("no snapshot is taken"))
       try await expectRestored(laptop)
       let left = try FileManager.default.contentsOfDirectory(atPath: data(laptop, 1))
       #expect(left.count == 2 && left.contains("member"), "\(left)")

@@ -58,6 +58,7 @@ import Testing
       let apply = try await someone.quorate("apply", "--yes")
       #expect(apply.status == 1 && apply.errorOutput.contains("quorate alarms"), "\(apply.everything)")
       let defrag = try await someone.quorate("defrag", "--compact", "--yes")
+      #expect(defrag.errorOutput.contains("warning: the NOSPACE alarm is active on infra"), "\(defrag.everything)")
       #expect(defrag.output.contains("defragmented"), "\(defrag.everything)")
       let disarm = try await someone.quorate("alarms", "disarm", "--yes")
       #expect(disarm.status == 0, "\(disarm.everything)")

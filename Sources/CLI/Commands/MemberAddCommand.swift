@@ -22,14 +22,16 @@ struct MemberAddCommand: AsyncParsableCommand {
   @OptionGroup var connection: ConnectionOptions
   @OptionGroup var outputOptions: OutputOptions
   @OptionGroup var execution: ExecutionOptions
+  @OptionGroup var installation: InstallationOptions
 
   func run() async throws {
     let console = outputOptions.console
     console.begin("member add")
     let (spec, loaded) = try configuration.load(console)
     let new = try members.filter { try !$0.isAmong(spec.hosts, console) }
-    let edit = try MemberEdit(
+    var edit = try MemberEdit(
       new.map { .add(name: $0.name, entry: $0.text(with: entry)) }, of: configuration, loaded, console)
+    edit.spec.installation = installation.source(besides: spec.installation)
     try await PlanApplication.carryOut(
       "member add", .addMember(members.map(\.name)), edit: edit, console: console, connection: connection,
       execution: execution, next: "quorate status\(configuration.arguments)")

@@ -26,6 +26,7 @@ struct MemberReplaceCommand: AsyncParsableCommand {
   @OptionGroup var connection: ConnectionOptions
   @OptionGroup var outputOptions: OutputOptions
   @OptionGroup var execution: ExecutionOptions
+  @OptionGroup var installation: InstallationOptions
 
   func run() async throws {
     let console = outputOptions.console
@@ -54,7 +55,8 @@ struct MemberReplaceCommand: AsyncParsableCommand {
       case (false, false): [.add(name: new.name, entry: new.text(with: entry))]
       case (false, true): []
       }
-    let edit = try MemberEdit(changes, of: configuration, loaded, console)
+    var edit = try MemberEdit(changes, of: configuration, loaded, console)
+    edit.spec.installation = installation.source(besides: spec.installation)
     try await PlanApplication.carryOut(
       "member replace", .replaceMember(old, with: new.name), edit: edit, console: console, connection: connection,
       execution: execution, next: "quorate status\(configuration.arguments)")

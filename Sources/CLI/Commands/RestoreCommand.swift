@@ -16,7 +16,8 @@ struct RestoreCommand: AsyncParsableCommand {
 
       To finish an interrupted run, run the same command again; --undo reverses it.
 
-      A snapshot in a store is first brought to this machine, to where `quorate snapshot save` keeps its own.
+      A snapshot in a store is first brought to this machine, to where `quorate snapshot save` keeps its own. With \
+      --install, new hosts first get the programs that they lack.
 
       With --only or --namespace, nothing is lost and no member is stopped: single objects of Kubernetes that no \
       longer exist are put back into the running cluster. What exists is left as it is. For one object, give --only \
@@ -34,6 +35,7 @@ struct RestoreCommand: AsyncParsableCommand {
   @OptionGroup var connection: ConnectionOptions
   @OptionGroup var outputOptions: OutputOptions
   @OptionGroup var execution: ExecutionOptions
+  @OptionGroup var installation: InstallationOptions
   @OptionGroup var storing: StoreOptions
 
   @Option(name: .long, help: "A program, with its arguments, that decrypts the file; no shell is involved.")
@@ -94,6 +96,9 @@ struct RestoreCommand: AsyncParsableCommand {
       throw ValidationError("Name a snapshot, or give --from-member or --undo.")
     }
     if let bumpRevision, bumpRevision < 0 { throw ValidationError("--bump-revision takes 0 or more.") }
+    if installation.install || installation.bundle != nil, undo || selection != nil {
+      throw ValidationError("--install and --bundle are for restoring the whole cluster onto new hosts.")
+    }
     guard let selection else {
       if prefix != nil { throw ValidationError("--prefix says where the objects of --only and --namespace are.") }
       return
@@ -108,7 +113,9 @@ struct RestoreCommand: AsyncParsableCommand {
   func run() async throws {
     let console = outputOptions.console
     console.begin("restore")
-    let (spec, loaded) = try configuration.load(console)
+    let (configured, loaded) = try configuration.load(console)
+    var spec = configured
+    spec.installation = installation.source(besides: configured.installation)
     if let cluster, cluster != spec.name {
       ProblemReport(console: console).report(
         RunFailure(
@@ -125,12 +132,16 @@ struct RestoreCommand: AsyncParsableCommand {
     var source: SnapshotSource?
     var (file, confirmed) = (file, cluster)
     var continuation: String?
+    var execution = execution
     if let fromMember {
       let survivor = SurvivorRescue(
         wanted: fromMember, spec: spec, loaded: loaded, console: console, connection: connection, secrets: secrets,
         confirmed: cluster)
       let rescued = try await survivor.snapshot()
       (file, confirmed) = (rescued, spec.name)
+      // The other members' data is kept on their hosts.
+      execution.noBackup = true
+      console.progress("No further snapshot is taken: this one is kept at \(rescued)")
       // That member may have nothing more to take a snapshot of.
       continuation =
         "quorate restore \(ShellWord.quoted(rescued))" + (bumpRevision.map { " --bump-revision \($0)" } ?? "")

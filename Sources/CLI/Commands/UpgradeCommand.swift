@@ -14,9 +14,9 @@ struct UpgradeCommand: AsyncParsableCommand {
       image is missing on a host. From 3.6 on, you can also go back one minor version.
 
       A snapshot is taken first. A member that does not start with the new version gets the old one back, and the run \
-      ends; that is possible until the last member is restarted. If etcd is a program on the host that Quorate has \
-      installed, `--install` brings the new one at each member's turn. If it is another one, install the new one first: it \
-      is found in the search path.
+      ends; that is possible until the last member is restarted. With --install, each host gets at its turn the images \
+      that it lacks, and new versions of what Quorate has installed there: etcd, or the kubelet, containerd and runc. If \
+      etcd is a program that you have installed, install the new one first: it is found in the search path.
 
       At the end, the configuration is changed to the new version too.
       """)

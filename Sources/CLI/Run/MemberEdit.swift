@@ -6,7 +6,7 @@ internal import QuorateCore
 struct MemberEdit {
   /// The configuration with the hosts as they are to be.
   let loaded: LoadedConfiguration
-  let spec: ClusterSpec
+  var spec: ClusterSpec
   /// The hosts that are no longer in it.
   let otherHosts: [HostSpec]
   /// What becomes of the file.

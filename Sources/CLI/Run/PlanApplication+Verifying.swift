@@ -61,12 +61,13 @@ extension PlanApplication {
         return (ExitStatus.failed.code, changed)
       }
       // Every member is unhealthy during an alarm, and clearing it is up to the next command.
-      driver.tell([
-        Finding(
-          .warning, code: "etcd.alarm",
-          what: "an alarm is still active: \(Set(health.alarms.map(\.kind.rawValue)).sorted().joined(separator: ", "))",
-          why: "space was freed, but no member takes writes until the alarm is disarmed", fix: "quorate alarms disarm")
-      ])
+      driver.tell(
+        health.findings.filter { $0.subject == .etcd(.alarm) }.map { alarm in
+          Finding(
+            .warning, code: alarm.code, what: alarm.what,
+            why: "space was freed, but no member takes writes until the alarm is disarmed", fix: "quorate alarms disarm"
+          )
+        })
       return (unreached.map { _ in ExitStatus.unreachable.code }, unreached ?? changed)
     }
     driver.tell(health.findings)

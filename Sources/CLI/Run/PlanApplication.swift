@@ -232,14 +232,14 @@ struct PlanApplication {
 
   /// Asks the user, and says so if the answer is no.
   private func isConfirmed(_ plan: Plan) async -> Bool {
-    let name = request.losesData ? plan.spec.name : nil
-    if name == nil ? options.yes : confirmed == name { return true }
+    let name = request.losesData && !plan.onlyInstalls ? plan.spec.name : nil
+    if request.losesData && confirmed == plan.spec.name || name == nil && options.yes { return true }
     let question = name.map { _ in "This loses data. Type the cluster's name to continue: " }
     if await Confirmation.ask(question ?? "Carry out this plan? Only 'yes' is accepted: ", answer: name ?? "yes") {
       return true
     }
     let answer = name == nil ? "'yes'" : "the cluster's name"
-    let option = name.map { "--cluster \($0)" } ?? "--yes"
+    let option = request.losesData ? "--cluster \(plan.spec.name)" : "--yes"
     driver.problems.report(
       RunFailure(
         code: "run.not-confirmed", what: "the plan was not confirmed",

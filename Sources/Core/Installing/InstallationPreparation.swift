@@ -10,7 +10,7 @@ struct InstallationPreparation {
   let supply: any ProgramSupply
 
   /// Completes what a plan is made from.
-  func complete(_ cluster: inout PlanInput) async throws(RunFailure) {
+  func complete(_ cluster: inout PlanInput, for operation: any Operation) async throws(RunFailure) {
     let lacking = cluster.hosts.filter(\.lacksPrograms)
     guard !lacking.isEmpty else {
       cluster.findings += unknownNeeds(cluster)
@@ -20,7 +20,8 @@ struct InstallationPreparation {
     let others = cluster.findings.filter { finding in
       finding.subject != .host(.lacks) || !lacking.contains { $0.host.name == finding.host }
     }
-    guard !others.contains(where: { $0.severity == .error }) else {
+    guard !others.contains(where: { $0.severity == .error && operation.relevance(of: $0, in: cluster) == .counts })
+    else {
       cluster.findings = others
       return
     }
@@ -72,14 +73,26 @@ struct InstallationPreparation {
   }
 }
 
+extension Finding {
+  /// The finding for a command that takes `--install` itself. Service managers propose `quorate apply --install`, but that
+  /// does not know a host that is about to be added, and would found an empty cluster instead of restoring one.
+  var installingByThisCommand: Finding {
+    var finding = self
+    finding.fix.replace("run quorate apply --install", with: "add --install")
+    return finding
+  }
+}
+
 extension HostInput {
   fileprivate var missing: [HostNeed] { service.needs.filter { !$0.isMet } }
 
   /// Whether the host lacks something that can be installed, or an earlier installation was interrupted. A host whose member runs
-  /// is left alone.
+  /// is left alone, and so is one whose exchange must be finished or undone first.
   fileprivate var lacksPrograms: Bool {
     let ports = [host.ports.client, host.ports.peer]
-    guard !isHealthy, !observed.listeners.contains(where: { ports.contains($0.port) }) else { return false }
+    guard !isHealthy, !isExchangingRuntime, !observed.listeners.contains(where: { ports.contains($0.port) }) else {
+      return false
+    }
     return !missing.isEmpty || observed.installed(host.layout)?.pending != nil
   }
 }

@@ -118,7 +118,7 @@ struct HostInstalling {
   }
 
   /// The folders that are not there, the outermost first.
-  private func missingFolders(for paths: [String]) -> [String] {
+  func missingFolders(for paths: [String]) -> [String] {
     var missing: [String] = []
     for folder in paths.flatMap(\.foldersAbove) where !missing.contains(folder) {
       if planned.there.file(folder).kind == .absent { missing.append(folder) }

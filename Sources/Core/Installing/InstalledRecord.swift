@@ -76,6 +76,9 @@ public struct InstalledRecord: Sendable, Codable, Hashable {
     removal.after += installation.removal.after.filter { !removal.after.contains($0) }
   }
 
+  /// Where Quorate has installed a program; nil: it has not.
+  func path(of program: String) -> String? { files.map(\.path).first { $0.hasSuffix("/\(program)") } }
+
   /// The record once everything has run.
   var completed: InstalledRecord {
     var record = self

@@ -8,8 +8,13 @@ package struct OperationTraits: Sendable, Hashable {
   package var includesControlPlane = false
   /// Whether members may come and go by it.
   package var changesMembers = false
-  /// Whether hosts get what they lack, and other versions of what Quorate has installed, if the run has a source of programs.
+  /// Whether hosts without a running member get what they lack, if the run has a source of programs.
   package var installsPrograms = false
+  /// Whether what Quorate has installed gets the versions in the configuration, if the run has such a source.
+  package var exchangesPrograms = false
+  /// Whether the source is always asked for the programs that have no version in the configuration, such as containerd.
+  /// Otherwise it is asked only if another program changes, so a run without changes needs no source.
+  var looksForNewerPrograms = false
   /// Hosts that may be missing from the configuration until it was carried out.
   var newHosts: [String] = []
   /// The hosts that are to be without etcd: the others' records say which cluster this is.

@@ -9,7 +9,7 @@ struct MemberUndoing {
     let exchange = HostExchange(of: own, in: input)
     var back = exchange?.undoing ?? []
     for case .write(let change) in host.steps where change.file.path != own.host.layout.installedRecord {
-      guard case .bytes = change.file.content else { continue }
+      guard case .bytes = change.file.content, exchange?.places.contains(change.file.path) != true else { continue }
       if let before = change.seen.content, change.seen.kind == .regular {
         var file = change.file
         file.content = .bytes(before)
@@ -23,8 +23,12 @@ struct MemberUndoing {
       }
     }
     guard !back.isEmpty else { return nil }
-    let commands = host.steps.filter { step in
-      if case .execute(let command) = step { command != exchange?.keeping } else { false }
+    var commands = host.steps.filter { step in
+      if case .execute = step { exchange?.before.contains(step) != true } else { false }
+    }
+    if let exchange, exchange.changesRuntime {
+      // The service manager's commands are for the new kubelet. The earlier one finds its pod, or starts it.
+      commands = exchange.activation + (own.service.watchPause?.end ?? []).map(Step.execute)
     }
     return HostSteps(
       host: host.host,

@@ -30,10 +30,26 @@ struct MemberUpdate {
 
   /// What brings a host up to date.
   func steps(_ part: HostDifference) -> HostSteps {
-    var host = ownSteps(part)
-    guard let exchange = HostExchange(of: part.host, in: input) else { return host }
-    host.steps = exchange.before + host.steps + exchange.after
-    return host
+    guard let exchange = HostExchange(of: part.host, in: input) else { return ownSteps(part) }
+    let own =
+      exchange.changesRuntime && !moves(part)
+      ? stepsWithNewRuntime(part, exchange) : exchange.activation + ownSteps(part).steps
+    return HostSteps(part, exchange.before + own + exchange.after)
+  }
+
+  /// The steps after the programs that run the member were replaced.
+  ///
+  /// The kubelet is paused until all files are in place, so the new one never sees the old manifest. The member keeps running
+  /// meanwhile. Then it is restarted once, even if its manifest is the same: only that proves that the new programs can run it.
+  private func stepsWithNewRuntime(_ part: HostDifference, _ exchange: HostExchange) -> [Step] {
+    let service = part.host.service
+    var steps = (service.watchPause?.begin ?? []).map(Step.execute)
+    steps += exchange.activation + part.folders + part.files + part.manifest + part.service
+    steps += (service.watchPause?.end ?? []).map(Step.execute)
+    steps += service.needsStart ? part.start : service.restartUnchanged.map(Step.execute)
+    // A pod's UID depends on the kubelet's version too, so the member's start time tells whether it was restarted.
+    steps.append(.awaitHealth(endpoint: part.host.host.metricsEndpoint, seconds: 180, restarted: true, surely: true))
+    return steps + part.awaitServed + part.leftovers
   }
 
   /// The same without the exchange of programs.

@@ -106,7 +106,9 @@ extension PlanInput {
   var isFounded: Bool { identity.phase == .existing }
 
   /// Whether a program on the host decides its member's version, and this run does not replace that program.
-  func keepsProgram(_ host: HostInput) -> Bool { host.programDecidesVersion && exchanges[host.host.name] == nil }
+  func keepsProgram(_ host: HostInput) -> Bool {
+    host.programDecidesVersion && exchanges[host.host.name]?.member == nil
+  }
 
   /// What the members say that they run, by host name; of one that does not answer nothing is known.
   var runningVersions: [String: Version] {

@@ -71,7 +71,7 @@ public actor ClusterRun {
   /// The way to the hosts.
   let session: ClusterSession
   /// Whether this run has installed what hosts lacked. It does so once: what is still missing then is an error.
-  private(set) var hasInstalled = false
+  private var hasInstalled = false
 
   /// Makes a run; nothing is connected yet.
   public init(_ settings: Settings) {
@@ -200,11 +200,20 @@ public actor ClusterRun {
   public func plan(_ request: PlanRequest, survey: SurveyResult) async throws -> Plan {
     var input = try await PlanPreparation(assessment).inputDespiteSilence(of: survey, for: request)
     input.hasSupply = settings.programSupply != nil
+    if request.traits.installsPrograms, !hasInstalled {
+      if let supply = settings.programSupply {
+        try await InstallationPreparation(assessment: assessment, supply: supply)
+          .complete(&input, for: request.operation)
+      } else if request != .bootstrap {
+        input.findings = input.findings.map(\.installingByThisCommand)
+      }
+    }
     let completed = try await request.operation.completed(by: self, &input)
     var plan = completed.plan(for: input)
-    if request.traits.installsPrograms, !plan.onlyResumes, let supply = settings.programSupply {
+    if request.traits.exchangesPrograms, !plan.onlyResumes, let supply = settings.programSupply {
       let exchange = ExchangePreparation(assessment: assessment, supply: supply, request: request)
-      if let exchanging = try await exchange.input(insteadOf: input, of: survey, for: completed) {
+      if var exchanging = try await exchange.input(insteadOf: input, of: survey, for: completed) {
+        exchanging.installations = input.installations
         input = exchanging
         plan = completed.plan(for: input)
       }

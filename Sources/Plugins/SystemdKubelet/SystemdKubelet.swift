@@ -76,7 +76,7 @@ public struct SystemdKubelet: ServiceManager {
           "systemctl stop quorate-kubelet.timer 2>/dev/null; systemctl reset-failed quorate-kubelet.service 2>/dev/null; "
             + "systemd-run --quiet --unit=quorate-kubelet --on-active=1200 systemctl start kubelet.service "
             + "&& systemctl stop kubelet.service",
-        ], timeoutSeconds: 120, summary: "stop kubelet for the time that it takes, because it would kill etcd")
+        ], timeoutSeconds: 120, summary: "stop kubelet meanwhile, so that it leaves etcd alone")
     ],
     end: [
       HostCommand(

@@ -15,14 +15,8 @@ struct Apply: Operation {
     traits.changesMembers = true
     traits.endsHealthy = true
     traits.installsPrograms = true
+    traits.exchangesPrograms = true
     return traits
-  }
-
-  func completed(by run: ClusterRun, _ cluster: inout PlanInput) async throws -> any Operation {
-    if let supply = await run.settings.programSupply, await !run.hasInstalled {
-      try await InstallationPreparation(assessment: run.assessment, supply: supply).complete(&cluster)
-    }
-    return self
   }
 
   func plan(for cluster: PlanInput) -> Plan { ApplyPlanner(input: cluster).plan() }

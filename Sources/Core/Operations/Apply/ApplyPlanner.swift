@@ -21,6 +21,8 @@ struct ApplyPlanner {
       input.findings + installing.findings + versions.change + versions.releaseChange(parts)
       + versions.exchangedPrograms + adoptedDays
       + input.hosts.compactMap { ClosedFolders(host: $0).finding }
+    // If an interrupted exchange has left the runtime down, this plan starts it, or puts the earlier one back.
+    findings.removeAll { $0.subject == .host(.lacks) && input.isExchangingRuntime(on: $0.host) }
     // With a member of another cluster among them it would be a plan for another cluster.
     let stages =
       input.hosts.isEmpty || !input.identity.apart.isEmpty

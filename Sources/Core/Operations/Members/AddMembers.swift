@@ -9,6 +9,7 @@ struct AddMembers: Operation {
   var traits: OperationTraits {
     var traits = MemberChange.traits
     traits.newHosts = hosts
+    traits.installsPrograms = true
     return traits
   }
 

@@ -11,6 +11,7 @@ struct ReplaceMember: Operation {
   var traits: OperationTraits {
     var traits = MemberChange.traits
     traits.newHosts = [new]
+    traits.installsPrograms = true
     return traits
   }
 

@@ -17,6 +17,11 @@ struct RestorePlanner {
           why: "its checksum is \(other.sha256), its revision \(other.revision)",
           fix: "finish it with that file, or undo it: quorate restore --undo"))
     }
+    let installing = InstallationStage(input: input)
+    findings += installing.findings
+    if let stage = installing.stage {
+      return input.plan(for: RestoreRequest.goal, [stage], findings: installing.relevant(findings))
+    }
     findings += versionFindings + otherTerms
     if records.isEmpty {
       findings += othersServe

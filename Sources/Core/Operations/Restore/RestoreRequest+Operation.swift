@@ -20,6 +20,7 @@ extension RestoreRequest: Operation {
   var traits: OperationTraits {
     var traits = OperationTraits()
     traits.makesMissingPairs = true
+    traits.installsPrograms = true
     traits.losesData = true
     traits.isSettled = false
     // Things that still work are no reason against a restore: the CA's key may be lost with its host.

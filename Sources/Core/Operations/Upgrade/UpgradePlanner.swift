@@ -23,13 +23,19 @@ struct UpgradePlanner {
           fix: "quorate apply creates it with the version in the configuration"))
       return plan
     }
+    if plan.onlyResumes, input.hasSupply {
+      // The supply is asked for the next plan. Only that one knows which programs and images will be missing.
+      plan.findings.removeAll { $0.subject == .host(.lacks) && $0.severity != .error }
+      return plan
+    }
     plan.findings += upgradeFindings
-    guard plan.stages.map(\.id) != [.resuming] else { return plan }
+    guard !plan.onlyResumes else { return plan }
     let facts = ClusterFacts(input.observation)
     let leader = facts.voters.first { facts.status(of: $0)?.isLeader == true }.flatMap { facts.host(of: $0)?.host }
     for index in plan.stages.indices where plan.stages[index].id == .update {
       // The leader last: a version that the followers do not run yet never leads before it must.
       plan.stages[index].hosts.sort { left, right in left.host != leader && right.host == leader }
+      plan.stages[index].hosts = input.unfinishedFirst(plan.stages[index].hosts)
       plan.stages[index].undoing = plan.stages[index].hosts.compactMap { MemberUndoing(input: input).steps(for: $0) }
     }
     lead(to: request.etcd, &plan.stages)
@@ -115,12 +121,15 @@ struct UpgradePlanner {
     }
     // The version that the images are named after: that of Kubernetes, if it decides etcd's.
     let kubernetes = input.spec.etcdVersion == nil ? input.spec.kubernetesVersion.map { "v\($0)" } : nil
-    for (host, images) in request.missingImages.sorted(by: { $0.key < $1.key }) where hasWay {
+    for (host, missing) in request.missingImages.sorted(by: { $0.key < $1.key }) where hasWay {
+      let images = missing.filter { input.exchanges[host]?.images.contains($0) != true }
+      if images.isEmpty { continue }
       findings.append(
         Finding(
           .error, code: "images.missing", host: host, what: "\(host) has no \(images.joined(separator: ", "))",
           why: "a member would wait for its image while it is down",
-          fix: "load it first: quorate images load ARCHIVE --to \(kubernetes ?? "\(request.etcd)")"))
+          fix: "load it first: quorate images load ARCHIVE --to \(kubernetes ?? "\(request.etcd)")"
+            + (input.hasSupply ? "" : "; or add --install, if skopeo is installed here")))
     }
     return findings
   }

@@ -22,8 +22,14 @@ extension UpgradeRequest: Operation {
 
   var traits: OperationTraits {
     var traits = OperationTraits()
-    traits.installsPrograms = true
+    traits.exchangesPrograms = true
+    traits.looksForNewerPrograms = true
     return traits
+  }
+
+  /// The members run by then, so their hosts have the images.
+  var afterwards: PlanRequest? {
+    .upgrade(UpgradeRequest(etcd: etcd, isAuthenticationEnabled: isAuthenticationEnabled))
   }
 
   func plan(for cluster: PlanInput) -> Plan { UpgradePlanner(input: cluster, request: self).plan() }
