@@ -67,7 +67,8 @@ struct Traffic: Sendable {
       n=$((n + 1))
       # No conditions, two requests, and nothing for when the conditions are not met. Each part ends with an empty line.
       until said=$(printf '\nput traffic/%s %s\nget traffic/%s\n\n\n' "$n" "$n" "$((n - 1))" | say); do
-        [ ! -e stop ] || exit 0
+        # A scenario that fails removes the folder without stopping its client.
+        [ ! -e stop ] && [ -e endpoints ] || exit 0
       done
       now
       echo "$moment $n" >>acknowledged
