@@ -78,7 +78,7 @@ end() {
   local status=$?
   trap - EXIT
   ! declare -F stop_members >/dev/null || stop_members
-  [ -z "${SERVER:-}" ] || kill "$SERVER" || true
+  [ -z "${SERVERS[*]:-}" ] || kill "${SERVERS[@]}" || true
   [ -z "${LAB_IS_UP:-}" ] || [ -n "$keep" ] || "$LAB/down" >&2
   [ "$status" = 0 ] || [ ! -s "$LOG" ] || say "what was said meanwhile is in $LOG"
   rm -rf "$WORK"

@@ -1,5 +1,6 @@
 import QuorateConfiguration
 import QuorateCore
+import QuorateTesting
 import Testing
 
 /// Inventories mean the same here as to the programs that they were written for.
@@ -113,8 +114,8 @@ import Testing
     )
   }
 
-  @Test func `ansible-inventory's answer for 500 hosts with 100 variables each is read`() {
-    let variables = (0..<100).map { "\"v\($0)\": \($0)" }.joined(separator: ",")
+  @Test func `ansible-inventory's answer for 500 hosts with hundreds of variables each is read`() {
+    let variables = (0..<(EveryTest.isAsked ? 500 : 100)).map { "\"v\($0)\": \($0)" }.joined(separator: ",")
     let hosts = (0..<500).map { "\"h\($0)\": {\"ansible_host\": \"10.0.\($0 / 250).\($0 % 250 + 1)\", \(variables)}" }
     let names = (0..<500).map { "\"h\($0)\"" }.joined(separator: ",")
     let inventory = ansible(

@@ -51,11 +51,8 @@ import Testing
     #expect(tried.status == 0, "\(tried.text)\(tried.errorText)")
   }
 
-  @Test(arguments: [(language: "go", programs: ["go"]), (language: "shell", programs: ["jq", "openssl"])])
-  func `A new issuer in another language builds, passes and loads unchanged, if its tools are installed`(
-    language: String, programs: [String]
-  ) async throws {
-    for program in programs where await LocalProgram.run(["sh", "-c", "command -v \(program)"]).status != 0 { return }
+  @Test(arguments: ["go", "shell"])
+  func `A new issuer in another language builds, passes and loads unchanged`(language: String) async throws {
     let folder = try PluginFolder()
     #expect(await run(["new", "my-issuer", "--language", language], in: folder).status == 0)
     if language == "go" {

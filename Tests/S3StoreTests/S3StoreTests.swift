@@ -38,8 +38,8 @@ import Testing
     #expect(try await Self.violations(with: .rclone) == [])
   }
 
-  @Test(.needs(.juice)) func `It keeps the contract of stores with MinIO's gateway`() async throws {
-    #expect(try await Self.violations(with: .juice) == [])
+  @Test(.needs(.minio)) func `It keeps the contract of stores with MinIO`() async throws {
+    #expect(try await Self.violations(with: .minio) == [])
   }
 
   @Test(.needs(.seaweed)) func `It keeps the contract of stores with SeaweedFS, but for a backslash`() async throws {
@@ -64,6 +64,10 @@ import Testing
 
   @Test(.needs(.moto)) func `A snapshot that moto has locked stays, and the message says until when`() async throws {
     try await Self.keepsWhatIsLocked(.moto)
+  }
+
+  @Test(.needs(.minio)) func `A snapshot that MinIO has locked stays too`() async throws {
+    try await Self.keepsWhatIsLocked(.minio)
   }
 
   @Test(.needs(.seaweed)) func `A snapshot that SeaweedFS has locked stays too`() async throws {

@@ -12,13 +12,13 @@ public final class S3TestServer: Sendable {
     case rclone
     /// SeaweedFS.
     case seaweed = "weed"
-    /// JuiceFS, whose gateway is MinIO's.
-    case juice = "juicefs"
+    /// MinIO.
+    case minio
 
-    /// The program's path, or its name if it is looked up in `PATH`. `QUORATE_S3_SERVERS` names a folder with some of
-    /// them (scripts/s3-servers).
+    /// The program's path, or its name if it is looked up in `PATH`. `QUORATE_TEST_PROGRAMS` names a folder with some of
+    /// them (scripts/test-programs).
     var path: String {
-      let folder = ProcessInfo.processInfo.environment["QUORATE_S3_SERVERS"] ?? ""
+      let folder = ProcessInfo.processInfo.environment["QUORATE_TEST_PROGRAMS"] ?? ""
       let own = "\(folder)/\(rawValue)"
       return !folder.isEmpty && FileManager.default.isExecutableFile(atPath: own) ? own : rawValue
     }
@@ -34,7 +34,7 @@ public final class S3TestServer: Sendable {
         // Without this server, the program describes its other ones.
         case .rclone: await LocalProgram.run([path, "serve", "s3", "--help"]).text.contains("--auth-key")
         case .seaweed: await LocalProgram.run([path, "version"]).status == 0
-        case .juice: await LocalProgram.run([path, "--version"]).status == 0
+        case .minio: await LocalProgram.run([path, "--version"]).status == 0
         }
       }
     }
@@ -53,14 +53,13 @@ public final class S3TestServer: Sendable {
           export AWS_ACCESS_KEY_ID="$id" AWS_SECRET_ACCESS_KEY="$secret"
           \(server) -logtostderr=true server -dir=data -ip=127.0.0.1 -ip.bind=127.0.0.1 -master.telemetry=false \
           -master.volumeSizeLimitMB=64 -volume.max=0 -filer -s3 -s3.port=\(ports[0]) -s3.port.grpc=\(ports[1]) \
-          -s3.port.iceberg=0 -s3.port.lance=0 -master.port=\(ports[2]) -master.port.grpc=\(ports[3]) \
+          -s3.port.iceberg=0 -master.port=\(ports[2]) -master.port.grpc=\(ports[3]) \
           -volume.port=\(ports[4]) -volume.port.grpc=\(ports[5]) -filer.port=\(ports[6]) -filer.port.grpc=\(ports[7])
           """
-      case .juice:
+      case .minio:
         return """
-          export MINIO_ROOT_USER="$id" MINIO_ROOT_PASSWORD="$secret" MINIO_UPDATE=off
-          '\(path)' format --storage file --bucket "$PWD/data/" "sqlite3://$PWD/names.db" test
-          \(server) gateway --no-usage-report --multi-buckets --log "$PWD/gateway.log" "sqlite3://$PWD/names.db" \(address)
+          export MINIO_ROOT_USER="$id" MINIO_ROOT_PASSWORD="$secret" MINIO_UPDATE=off MINIO_DOMAIN=s3.localhost
+          \(server) --certs-dir certs server --address \(address) --console-address 127.0.0.1:\(ports[1]) data
           """
       }
     }

@@ -6,7 +6,7 @@ extension OnTheLab {
   @Suite(.enabled(if: Lab.isBare, "the lab's hosts have what members need; `Tests/Lab/up --bare` starts others"))
   struct Installing {
     /// Members without a kubelet, with programs from the mirror or another source.
-    private func ownUnits(_ source: String = "{from: upstream, mirror: \"\(Mirror.url)\"}") throws -> ClusterFile {
+    func ownUnits(_ source: String = "{from: upstream, mirror: \"\(Mirror.url)\"}") throws -> ClusterFile {
       let version = try Mirror.etcdVersion()
       return .lab(plugins: .ownUnit, also: ["etcd: {version: \(version)}", "install: \(source)"])
     }
@@ -21,36 +21,33 @@ extension OnTheLab {
       }
       // The mirror is no longer needed.
       try await expectHealth(someone)
-      let reset = try await someone.quorate("reset", "--delete-data", "prod", "--yes")
-      #expect(reset.status == 0, "\(reset.everything)")
-      try await expectBare(before)
+      try await expectReset(by: someone, to: before)
     }
 
-    @Test(.long) func `A bundle has all that a kubelet needs to run members, with no server in reach`() async throws {
-      let someone = try await Lab.blank()
+    @Test(.long, arguments: [true, false])
+    func `A bundle has all that members need, with no server in reach`(hasKubelet: Bool) async throws {
+      let someone = try await Lab.blank(hasKubelet ? .lab() : try ownUnits("{from: hosts}"))
       let before = try await files()
-      try await Mirror.serving {
-        let make = try await someone.start(
-          ["bundle", "make", "site.quorate", "--kubernetes-version", "v1.20.2", "--mirror", Mirror.url],
-          programs: try Mirror.images(in: someone.folder)
-        ).ended()
-        try #require(make.status == 0, "\(make.everything)")
+      let etcd = hasKubelet ? [] : ["--etcd-version", try Mirror.etcdVersion()]
+      try await Registry.serving(someone) {
+        try await Mirror.serving {
+          let make = try await someone.start(
+            ["bundle", "make", "site.quorate", "--kubernetes-version", "v1.20.2", "--mirror", Mirror.url] + etcd
+          ).ended()
+          try #require(make.status == 0, "\(make.everything)")
+        }
       }
       let show = try await someone.quorate("bundle", "show", "site.quorate")
       #expect(show.status == 0 && show.output.contains("kubelet"), "\(show.everything)")
       let apply = try await someone.quorate("apply", "--install", "--bundle", "site.quorate", "--yes")
       try #require(apply.status == 0, "\(apply.everything)")
       try await expectHealth(someone)
-      let reset = try await someone.quorate("reset", "--delete-data", "prod", "--yes")
-      #expect(reset.status == 0, "\(reset.everything)")
-      try await expectBare(before)
+      try await expectReset(by: someone, to: before)
     }
 
     @Test(.long) func `apt brings etcd from the distribution's archive, and a reset takes it away`() async throws {
       let someone = try await Lab.blank(try ownUnits("{from: packages}"))
-      for host in Lab.hosts {
-        try await host.shell("echo 'deb [trusted=yes] \(Mirror.url)/debian ./' >/etc/apt/sources.list")
-      }
+      try await Mirror.openToApt()
       try await Mirror.serving {
         let apply = try await someone.quorate("apply", "--yes")
         try #require(apply.status == 0, "\(apply.everything)")
@@ -61,7 +58,8 @@ extension OnTheLab {
       for host in Lab.hosts { try await host.shell("! command -v etcd") }
     }
 
-    @Test(.long) func `If the mirror is away or has a wrong file, no host is changed, and the next run succeeds`()
+    @Test(.long)
+    func `If the mirror is away, breaks off or has a wrong file, no host is changed, and the next run succeeds`()
       async throws
     {
       let someone = try await Lab.blank(try ownUnits())
@@ -71,6 +69,11 @@ extension OnTheLab {
       #expect(away.errorOutput.contains("\(Mirror.url)/"), "\(away.everything)")
       #expect(away.errorOutput.contains("cannot be reached"), "\(away.everything)")
       #expect(try await files() == before)
+      try await Mirror.breakingOff {
+        let broken = try await someone.quorate("apply", "--install", "--yes")
+        #expect(broken.status != 0 && broken.errorOutput.contains("linux-amd64.tar.gz"), "\(broken.everything)")
+        #expect(try await files() == before)
+      }
       let wrongMirror = try await Mirror.withWrongSum(in: someone.folder)
       try await Mirror.serving(wrongMirror) {
         let wrong = try await someone.quorate("apply", "--install", "--yes")
@@ -83,6 +86,14 @@ extension OnTheLab {
         #expect(apply.status == 0, "\(apply.everything)")
       }
       try await expectHealth(someone)
+    }
+
+    @Test(.long) func `Programs are fetched through a proxy`() async throws {
+      let someone = try await Lab.blank(try ownUnits("{mirror: \"http://mirror.invalid\"}"))
+      try await Mirror.proxying(for: "http://mirror.invalid") {
+        let plan = try await someone.run("env", "http_proxy=\(Mirror.url)", Repository.quorate, "plan", "--install")
+        #expect(plan.status == 0 && plan.output.contains("from mirror.invalid"), "\(plan.everything)")
+      }
     }
 
     @Test(.long) func `If a host's disk is full, it gets no part of a program, and the next run succeeds`() async throws
@@ -125,9 +136,7 @@ extension OnTheLab {
         #expect(try await Lab.hosts[member].shell("ls -A /usr/local/bin") == "etcd\netcdctl\netcdutl\n")
       }
       try await expectHealth(someone)
-      let reset = try await someone.quorate("reset", "--delete-data", "prod", "--yes")
-      #expect(reset.status == 0, "\(reset.everything)")
-      try await expectBare(before)
+      try await expectReset(by: someone, to: before)
     }
 
     @Test(.long) func `If the new etcd does not come up, its member gets the earlier program back`() async throws {
@@ -152,7 +161,29 @@ extension OnTheLab {
       try await traffic.expectAllIsWell()
     }
 
-    private func expectHealth(_ someone: Operator) async throws {
+    @Test(.long) func `Bare hosts that are added to a cluster get their programs by the same command`() async throws {
+      var file = try ownUnits("{from: hosts}")
+      file.hosts.removeLast(2)
+      let someone = try await Lab.blank(file)
+      let add = ["member", "add"] + Lab.hosts.dropFirst().map { "\($0.member)=\($0.address)" } + ["--yes"]
+      try await Registry.serving(someone) {
+        try await Mirror.serving {
+          let make = try await someone.quorate(
+            "bundle", "make", "site.quorate", "--kubernetes-version", "v1.20.2", "--mirror", Mirror.url,
+            "--etcd-version", try Mirror.etcdVersion())
+          try #require(make.status == 0, "\(make.everything)")
+        }
+      }
+      let apply = try await someone.quorate("apply", "--bundle", "site.quorate", "--yes")
+      try #require(apply.status == 0, "\(apply.everything)")
+      let refused = try await someone.start(add).ended()
+      #expect(refused.status != 0 && refused.errorOutput.contains("add --install"), "\(refused.everything)")
+      let added = try await someone.start(add + ["--install", "--bundle", "site.quorate"]).ended()
+      try #require(added.status == 0, "\(added.everything)")
+      try await expectHealth(someone)
+    }
+
+    func expectHealth(_ someone: Operator) async throws {
       let health = try await someone.quorate("health")
       #expect(health.status == 0, "\(health.everything)")
       #expect(health.output.contains("quorum 3 of 3, 2 needed: 1 more may fail"), "\(health.everything)")
@@ -160,8 +191,10 @@ extension OnTheLab {
       #expect(plan.status == 0, "\(plan.everything)")
     }
 
-    /// Expects the files that were there before, and none of the programs running.
-    private func expectBare(_ before: [Set<String>]) async throws {
+    /// Resets the hosts. Expects the files that were there before, and none of the programs running.
+    func expectReset(by someone: Operator, to before: [Set<String>]) async throws {
+      let reset = try await someone.quorate("reset", "--delete-data", "prod", "--yes")
+      #expect(reset.status == 0, "\(reset.everything)")
       let after = try await files()
       for (index, host) in Lab.hosts.enumerated() {
         #expect(after[index].symmetricDifference(before[index]).sorted() == [], "\(host.name)")
@@ -171,7 +204,7 @@ extension OnTheLab {
 
     /// Each host's files, without logs and files that systemd and users write for themselves. Folders do not count,
     /// because programs make some when they run. It is not an error if a file disappears while `find` runs.
-    private func files() async throws -> [Set<String>] {
+    func files() async throws -> [Set<String>] {
       var files: [Set<String>] = []
       for host in Lab.hosts {
         let paths = try await host.shell(

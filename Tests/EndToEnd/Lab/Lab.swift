@@ -51,6 +51,22 @@ enum Lab {
     return ending.output
   }
 
+  /// Starts a server, does some work once it has printed a text, and ends it.
+  static func serving(_ command: [String], once text: String, _ work: () async throws -> Void) async throws {
+    let server = try Program(command, in: Repository.folder, environment: variables)
+    // The next one needs the port.
+    func end() async -> Program.Ending {
+      server.signal(SIGKILL)
+      return await server.ended()
+    }
+    guard await server.wrote(text) else { throw Failure(description: await end().everything) }
+    do { try await work() } catch {
+      _ = await end()
+      throw error
+    }
+    _ = await end()
+  }
+
   struct Failure: Error, CustomStringConvertible { let description: String }
 
   /// Blank hosts, and an operator with a configuration for them.
@@ -116,6 +132,12 @@ struct LabHost: Sendable {
       if [ -e /etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf ]; then systemctl show kubelet -p MainPID; fi
       pidof etcd || true
       """)
+  }
+
+  /// Where this machine sees the running host's files, including those in `/run`.
+  func root() async throws -> String {
+    let process = try await Lab.run(["bash", "-c", ". \"$0\"; host_pid1 \"$1\"", Lab.verb("lab.bash"), name])
+    return "/proc/\(process.trimmingCharacters(in: .newlines))/root"
   }
 
   /// The folder on this machine with everything written to the host's disk.

@@ -6,28 +6,46 @@ enum Mirror {
   /// The lab's own files. Other labs share them, so they are never changed.
   static let folder = Lab.folder + "/mirror"
 
+  /// Another one, with kubelet 1.33.4 and containerd 2. Only `make test-all` makes it.
+  static let recent = Lab.cache + "/cache/recent"
+
   /// Its URL. Nothing answers there unless ``serving(_:while:)`` runs.
   static let url = "http://\(Lab.operatorAddress):\(port)"
   private static let port = 8080
 
   /// Serves a folder until the work is done.
   static func serving(_ folder: String = Mirror.folder, while work: () async throws -> Void) async throws {
-    let server = try Program(
+    try await Lab.serving(
       [
         Lab.verb("run"), "python3", "-u", "-m", "http.server", "\(port)", "--bind", Lab.operatorAddress, "--directory",
         folder,
-      ], in: Repository.folder, environment: ProcessInfo.processInfo.environment)
-    // The next one needs the port.
-    func end() async -> Program.Ending {
-      server.signal(SIGKILL)
-      return await server.ended()
-    }
-    guard await server.wrote("Serving HTTP") else { throw Lab.Failure(description: await end().everything) }
-    do { try await work() } catch {
-      _ = await end()
-      throw error
-    }
-    _ = await end()
+      ], once: "Serving HTTP", work)
+  }
+
+  /// Serves it like a server whose connections break: every archive ends after its first megabyte.
+  static func breakingOff(while work: () async throws -> Void) async throws {
+    try await serving(overriding: "def copyfile(self, source, target): target.write(source.read(1 << 20))", work)
+  }
+
+  /// Serves it like a proxy, which is asked for whole URLs.
+  static func proxying(for server: String, while work: () async throws -> Void) async throws {
+    try await serving(
+      overriding: "def translate_path(self, url): return super().translate_path(url.removeprefix('\(server)'))", work)
+  }
+
+  private static func serving(overriding method: String, _ work: () async throws -> Void) async throws {
+    let text = """
+      import functools, http.server as h
+      class Handler(h.SimpleHTTPRequestHandler):
+          \(method)
+      h.test(functools.partial(Handler, directory="\(folder)"), port=\(port), bind="\(Lab.operatorAddress)")
+      """
+    try await Lab.serving([Lab.verb("run"), "python3", "-u", "-c", text], once: "Serving HTTP", work)
+  }
+
+  /// Makes it the only source of the hosts' apt.
+  static func openToApt() async throws {
+    for host in Lab.hosts { try await host.shell("echo 'deb [trusted=yes] \(url)/debian ./' >/etc/apt/sources.list") }
   }
 
   /// The version of etcd that it has. A configuration for members without a kubelet must name it. (The other release
@@ -69,30 +87,6 @@ enum Mirror {
     let sums = "\(String(repeating: "0", count: 64))  etcd-v\(version)-linux-amd64.tar.gz\n"
     try Data(sums.utf8).write(to: URL(filePath: "\(copy)/\(etcdReleases)/v\(version)/SHA256SUMS"))
     return copy
-  }
-
-  /// Writes a fake skopeo that has the lab's images, and returns its folder. A real registry would have to be installed
-  /// and filled, and to answer as k8s.gcr.io.
-  static func images(in folder: URL) throws -> String {
-    let programs = folder.appending(path: "programs")
-    try FileManager.default.createDirectory(at: programs, withIntermediateDirectories: true)
-    let program = programs.appending(path: "skopeo").path
-    let text = """
-      #!/bin/sh
-      # skopeo ... copy docker://NAME docker-archive:FILE:NAME
-      for last; do :; done
-      place=${last#*:}
-      case ${place#*:} in
-        k8s.gcr.io/pause:3.2) exec cp '\(Lab.cache)/cache/pause.tar' "${place%%:*}" ;;
-        k8s.gcr.io/etcd:3.4.13-0) exec cp '\(Lab.cache)/cache/etcd-bookworm.tar' "${place%%:*}" ;;
-      esac
-      echo "there is no image ${place#*:}" >&2
-      exit 1
-
-      """
-    try Data(text.utf8).write(to: URL(filePath: program))
-    try FileManager.default.setAttributes([.posixPermissions: 0o755], ofItemAtPath: program)
-    return programs.path
   }
 
   private static let etcdReleases = "github.com/etcd-io/etcd/releases/download"

@@ -156,7 +156,7 @@ def authority(message, _secrets):
     if certificate == "\n":
         raise Refusal(
             "the server has no CA at `" + settings["mount"] + "`",
-            "make one: `bao write " + settings["mount"] + "/root/generate/internal common_name=etcd-ca …`", "mount")
+            "make one: `vault write " + settings["mount"] + "/root/generate/internal common_name=etcd-ca …`", "mount")
     existing = message.get("existing")
     if existing is None:
         return {"isNew": False, "authority": {"certificate": certificate}}
