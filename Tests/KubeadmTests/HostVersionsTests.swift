@@ -35,7 +35,7 @@ import Testing
   @Test func `Only versions that were neither compared nor recorded get a warning`() throws {
     for minor in KubernetesRelease.knownMinors {
       let release = try #require(KubernetesRelease(Version(1, minor, 1)))
-      let isNeither = (21...27).contains(minor) || !KubernetesRelease.releasedMinors.contains(minor)
+      let isNeither = (26...27).contains(minor) || !KubernetesRelease.releasedMinors.contains(minor)
       #expect((release.evidenceFinding != nil) == isNeither, "1.\(minor)")
     }
   }
