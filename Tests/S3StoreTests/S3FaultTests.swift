@@ -78,10 +78,25 @@ import Testing
     defer { server.stop() }
     try await putting(150, to: store(server))
     let parts = server.requests.filter { $0.query.hasPrefix("partNumber") }.map { $0.query.dropFirst(11).prefix(1) }
-    #expect(parts == ["1", "2", "2", "2", "3"])
+    #expect(parts.sorted() == ["1", "2", "2", "2", "3"])
     let end = try #require(server.requests.last)
     #expect(end.query == "uploadId=a%2Bb%2Fc%3D")
     #expect(String(decoding: end.body, as: UTF8.self).contains("<PartNumber>3</PartNumber><ETag>\"tag\"</ETag>"))
+  }
+
+  @Test func `A part does not wait for the one before it, and the tags are still in order`() async throws {
+    let third = DispatchSemaphore(value: 0)
+    let server = try ScriptedServer { request, _ in
+      if request.query.hasPrefix("partNumber=2") { third.wait() }
+      if request.query.hasPrefix("partNumber=3") { third.signal() }
+      var answer = Self.usual(request)
+      if request.method == "PUT" { answer.fields["etag"] = String(request.query.dropFirst(11).prefix(1)) }
+      return answer
+    }
+    defer { server.stop() }
+    try await putting(150, to: store(server))
+    let list = String(decoding: try #require(server.requests.last).body, as: UTF8.self)
+    for number in 1...3 { #expect(list.contains("<PartNumber>\(number)</PartNumber><ETag>\(number)</ETag>")) }
   }
 
   @Test func `An upload that cannot be finished is removed, with a second attempt if necessary`() async throws {

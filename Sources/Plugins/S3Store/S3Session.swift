@@ -20,6 +20,13 @@ struct S3Session {
     connection = try S3Connection(server, stop: stop)
   }
 
+  /// One more session with a server that has already answered.
+  init(_ settings: S3Settings, answering server: S3Server, stop: StopFlag) throws(SnapshotStoreError) {
+    (self.settings, self.server, self.stop) = (settings, server, stop)
+    connection = try S3Connection(server, stop: stop)
+    hasAnswered = true
+  }
+
   /// Sends a request, and repeats it if that may help.
   ///
   /// - Parameters:

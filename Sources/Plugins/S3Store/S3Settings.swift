@@ -52,7 +52,7 @@ struct S3Settings: Sendable {
   /// A file up to this size is sent in one request.
   var singleLimit: Int64 = 64 << 20
   /// The size of the parts of a larger file. A server accepts at most 10,000 parts.
-  var partSize = 16 << 20
+  var partSize = 8 << 20
 
   /// Reads the settings. Credentials are looked up only when the store is used.
   init(_ settings: SettingsValue, baseFolder: String) throws(PluginError) {

@@ -35,11 +35,12 @@ struct S3Upload {
     case .bytes(let bytes):
       try sendWhole(bytes)
       return Int64(bytes.count)
-    case .descriptor(let source, let count):
+    case .descriptor(let descriptor, let count):
+      var source = UploadSource(source: descriptor, count: count, stop: session.stop, what: what)
       if count <= settings.singleLimit {
-        try sendWhole(try read(source, Int(count), of: count, at: 0))
+        try sendWhole(try source.read(upTo: count))
       } else {
-        try sendParts(source, count)
+        try sendParts(source)
       }
       return count
     }
@@ -88,7 +89,7 @@ struct S3Upload {
     return answer
   }
 
-  private mutating func sendParts(_ source: Int32, _ count: Int64) throws(SnapshotStoreError) {
+  private mutating func sendParts(_ source: UploadSource) throws(SnapshotStoreError) {
     let begin = S3Request(method: .post, key: key, query: ["uploads": ""], fields: fields)
     let answer = try session.ask(what) { begin }
     guard let id = XMLElement(answer.body)?["UploadId"], !id.isEmpty else {
@@ -96,36 +97,14 @@ struct S3Upload {
         .failed, what: what, why: "the server does not say how to send a large file", fix: "see the server's log")
     }
     do throws(SnapshotStoreError) {
-      let parts = try sendParts(source, count, upload: id, begun: answer)
-      try finish(parts, upload: id, count)
+      let parts = S3Parts(of: source, key: key, upload: id, settings)
+      // The first part goes alone: its answer says whether the server encrypts.
+      if let first = try parts.sendNext(by: &session), !isEncrypted(answer, first) { throw notEncrypted() }
+      try finish(try parts.sendRest(by: &session), upload: id, source.count)
     } catch {
       takeBack(upload: id)
       throw error
     }
-  }
-
-  /// - Returns: The parts' tags, in their order.
-  private mutating func sendParts(
-    _ source: Int32, _ count: Int64, upload: String, begun: S3Answer
-  ) throws(SnapshotStoreError) -> [String] {
-    // A server takes at most 10,000 parts.
-    let size = max(Int64(settings.partSize), (count + 9_999) / 10_000)
-    var tags: [String] = []
-    var sent: Int64 = 0
-    while sent < count {
-      let bytes = try read(source, Int(min(size, count - sent)), of: count, at: sent)
-      let request = S3Request(
-        method: .put, key: key, query: ["partNumber": "\(tags.count + 1)", "uploadId": upload], body: bytes)
-      let answer = try session.ask(what) { request }
-      if tags.isEmpty, !isEncrypted(begun, answer) { throw notEncrypted() }
-      guard let tag = answer.fields["etag"] else {
-        throw SnapshotStoreError(
-          .failed, what: what, why: "the server gives a part no tag", fix: "see the server's log")
-      }
-      tags.append(tag)
-      sent += Int64(bytes.count)
-    }
-    return tags
   }
 
   private mutating func finish(
@@ -166,33 +145,5 @@ struct S3Upload {
       }
       poll(nil, 0, Int32(pause))
     }
-  }
-
-  /// Reads the next bytes to send.
-  private func read(
-    _ source: Int32, _ wanted: Int, of count: Int64, at offset: Int64
-  ) throws(SnapshotStoreError) -> [UInt8] {
-    let descriptor = DescriptorIO(source)
-    var bytes = [UInt8](repeating: 0, count: wanted)
-    var filled = 0
-    while filled < wanted {
-      if session.stop.isSet {
-        throw SnapshotStoreError(.cancelled, what: what, why: "it was cancelled", fix: "run the same command again")
-      }
-      switch bytes.withUnsafeMutableBytes({ descriptor.read(into: .init(rebasing: $0[filled...])) }) {
-      case .moved(let count): filled += count
-      case .wouldBlock:
-        var wish = pollfd(fd: source, events: Int16(POLLIN), revents: 0)
-        poll(&wish, 1, 200)
-      case .ended:
-        throw SnapshotStoreError(
-          .damaged, what: what, why: "of its \(count) bytes only \(offset + Int64(filled)) came",
-          fix: "run the same command again")
-      case .failed(let number):
-        throw SnapshotStoreError(
-          .file, what: what, why: "it cannot be read: \(String(cString: strerror(number)))", fix: "check the disk")
-      }
-    }
-    return bytes
   }
 }
