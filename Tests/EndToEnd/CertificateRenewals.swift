@@ -121,7 +121,13 @@ import Testing
       }
       let before = try await serials()
       try someone.write(
-        "#!/bin/sh\ncase $* in */infra2/etc/* | */infra1/var/*) echo none 9 9 0 100% / ;; *) exec /bin/df \"$@\" ;; esac\n",
+        """
+        #!/bin/sh
+        shift 2
+        for path; do
+          case $path in */infra2/etc/* | */infra1/var/*) echo none 9 9 0 100% / ;; *) /bin/df -Pk -- "$path" ;; esac
+        done
+        """,
         to: "tools/df", mode: 0o755)
       let partly = try await renew()
       #expect(partly.status == 1, "\(partly.everything)")
@@ -133,7 +139,7 @@ import Testing
       // If there is room for the data but not for the certificates, only writing them reveals it.
       try FileManager.default.removeItem(at: tools.appending(path: "df"))
       try someone.write(
-        "#!/bin/sh\ncase $* in *of=*/infra0/*) exit 1 ;; esac\nexec /bin/dd \"$@\"\n", to: "tools/dd", mode: 0o755)
+        "#!/bin/sh\ncase $PWD in */infra0/*) exit 1 ;; esac\nexec /bin/sync \"$@\"\n", to: "tools/sync", mode: 0o755)
       let unwritten = try await renew()
       #expect(unwritten.status == 1, "\(unwritten.everything)")
       #expect(unwritten.errorOutput.contains("now: done on infra1, infra2; stopped within its steps: infra0"))

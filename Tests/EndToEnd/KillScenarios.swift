@@ -58,7 +58,9 @@ import Testing
       let last = kills.count + restores
       while kills.count < last {
         try #require(try await laptop.etcdctl(0, ["put", "early", "kept"]).status == 0)
-        try? FileManager.default.removeItem(at: laptop.someone.folder.appending(path: "backup.db"))
+        for name in ["backup.db", "backup.db.json"] {
+          try? FileManager.default.removeItem(at: laptop.someone.folder.appending(path: name))
+        }
         let saved = try await kills.run(laptop, ["snapshot", "save", "backup.db"])
         try #require(saved.status == 0, "\(saved.everything)")
         try #require(try await laptop.etcdctl(0, ["put", "early", "lost"]).status == 0)
@@ -185,7 +187,11 @@ struct RandomKills {
     #expect(plan.status == 0, "\(last)\n\(plan.everything)")
     let hashes = try await laptop.hashes(of: members)
     #expect(hashes.count == members.count && Set(hashes).count == 1, "\(last): \(hashes)")
-    let files = laptop.leftFiles
+    // No run comes back to a host that has left the configuration. A killed run's note stays in its /run until it reboots.
+    let notes = (0..<laptop.ports.count / 3).filter { !members.contains($0) }.map {
+      "infra\($0)/run/quorate/lock.former"
+    }
+    let files = laptop.leftFiles.filter { !notes.contains($0) }
     #expect(files.isEmpty, "\(last)")
     let processes = laptop.processes
     #expect(processes.members == members.count, "\(last)")

@@ -169,8 +169,8 @@ import Testing
           plugin: "own-ca", answering: #"reply '' '"isNew":\#(isNew),"authority":{"certificate":"\#(own)"}'"#)
         let applied = try await site.laptop.someone.quorate("apply", "--yes", "--plugin-dir", "plugins")
         #expect(applied.status == 1, "\(applied.everything)")
-        #expect(applied.errorOutput.contains("it \(verb) another CA (company-ca, SHA-256 "), "\(applied.everything)")
-        #expect(applied.errorOutput.contains("than the cluster's (cluster-ca, SHA-256 "), "\(applied.everything)")
+        #expect(applied.errorOutput.contains("it \(verb) a CA (company-ca, SHA-256 "), "\(applied.everything)")
+        #expect(applied.errorOutput.contains("is not the cluster's (cluster-ca, SHA-256 "), "\(applied.everything)")
         #expect(try await site.hosts() == "")
       }
     }

@@ -54,7 +54,7 @@ import Testing
         file.replacing("spec:\n", with: "spec:\n  etcd: {extraArgs: {debug: \"true\"}}\n", maxReplacements: 1),
         to: "flag.yaml")
       let flag = try await quorate(laptop, next, "upgrade", "--file", "flag.yaml", "--to", earlier, "--yes")
-      #expect(flag.status != 0 && flag.errorOutput.contains("does not know the flag `debug`"), "\(flag.everything)")
+      #expect(flag.status != 0 && flag.errorOutput.contains("no longer has the flag `debug`"), "\(flag.everything)")
       #expect(try (0..<3).map(laptop.process) == processes)
 
       for (programs, version) in [(next, earlier), (Self.programs(newest), "\(newest)")] {

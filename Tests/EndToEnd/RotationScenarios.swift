@@ -77,7 +77,9 @@ import Testing
         let again = try await someone.quorate("certs", "rotate-ca", "--until", phase, "--yes")
         #expect(again.status == 0 && again.output.contains("Nothing to do"), "\(again.everything)")
         let renew = try await someone.quorate("certs", "renew", "all", "--yes")
-        #expect(renew.status == 1 && renew.errorOutput.contains("the CA is being rotated"), "\(renew.everything)")
+        #expect(
+          renew.status == 1 && renew.errorOutput.contains("a rotation of the CA is not finished"), "\(renew.everything)"
+        )
         // A paused rotation does not prevent a member from being started.
         try await laptop.stop(1)
         let apply = try await someone.quorate("apply", "--yes")

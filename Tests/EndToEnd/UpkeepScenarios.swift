@@ -99,7 +99,7 @@ import Testing
       try await fill(laptop, withNewKeys: true)
       try setQuota(67_108_864, of: laptop)
       let apply = try await someone.quorate("apply", "--yes")
-      #expect(apply.status == 1 && apply.errorOutput.contains("quorate alarms disarm"), "\(apply.everything)")
+      #expect(apply.status == 1 && apply.errorOutput.contains("fix: quorate alarms"), "\(apply.everything)")
       let disarm = try await someone.quorate("alarms", "disarm", "--yes")
       #expect(disarm.status == 0, "\(disarm.everything)")
       #expect(disarm.errorOutput.contains("the member gets the configured quota: 64 MiB, not 4 MiB"))

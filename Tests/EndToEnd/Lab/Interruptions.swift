@@ -56,7 +56,8 @@ extension OnTheLab {
     @Test(.long) func `Ctrl-C stops after the current step, and the last line tells the truth`() async throws {
       let someone = try await Lab.blank()
       let stopped = try someone.start(["apply", "--yes"])
-      #expect(await stopped.wrote("Certificates and configuration"))
+      // After the stage's heading, the run could still stop before any host has begun.
+      #expect(await stopped.wrote("files in place"))
       stopped.signal(SIGINT)
       let ending = await stopped.ended()
       #expect(ending.status == 130, "\(ending.everything)")
