@@ -139,7 +139,11 @@ import Testing
       // If there is room for the data but not for the certificates, only writing them reveals it.
       try FileManager.default.removeItem(at: tools.appending(path: "df"))
       try someone.write(
-        "#!/bin/sh\ncase $PWD in */infra0/*) exit 1 ;; esac\nexec /bin/sync \"$@\"\n", to: "tools/sync", mode: 0o755)
+        """
+        #!/bin/sh
+        /bin/mkdir "$@" || exit
+        for path; do case $path in */infra0/*/staged-renewal) ln -s /dev/full "$path/list" ;; esac; done
+        """, to: "tools/mkdir", mode: 0o755)
       let unwritten = try await renew()
       #expect(unwritten.status == 1, "\(unwritten.everything)")
       #expect(unwritten.errorOutput.contains("now: done on infra1, infra2; stopped within its steps: infra0"))
