@@ -37,7 +37,8 @@ final class SupplyPackageHost: Sendable {
   /// Runs the script; its error output is empty if it succeeds.
   func run(_ arguments: String...) async -> (status: Int32, errors: String) {
     // A program that this process has written may still be open in a child that another test is starting. Copies are not.
-    let text = #"cp -n -p "$0"/made/* "$0/bin/" && exec env -i PATH="$0/bin" HOST="$0" /bin/sh "$0/packages.sh" "$@""#
+    let text =
+      #"cp -n -p "$0"/made/* "$0/bin/" && exec env -i PATH="$0/bin" HOST="$0" SCRIPT=$$ /bin/sh "$0/packages.sh" "$@""#
     let result = await LocalProgram.run(["sh", "-c", text, folder] + arguments)
     return (result.status, result.errorText)
   }
@@ -47,6 +48,12 @@ final class SupplyPackageHost: Sendable {
 
   /// Lets a package be needed by another one.
   func need(_ name: String, by other: String) throws { try write("needed/" + name, other + "\n") }
+
+  /// Kills the script, and apt with it, in the middle of the next package.
+  func killDuringNextInstallation() throws { try write("killing", "") }
+
+  /// The units that are masked.
+  var masked: [String] { ((try? FileManager.default.contentsOfDirectory(atPath: folder + "/masked")) ?? []).sorted() }
 
   /// The installed packages with their versions.
   var installed: [String] {
@@ -99,7 +106,14 @@ final class SupplyPackageHost: Sendable {
       install | remove) verb=$word ;;
       *)
         name=${word%%=*}
-        if [ "$verb" = install ]; then
+        if [ -e "$HOST/interrupted" ]; then
+          echo "E: dpkg was interrupted, you must manually run 'dpkg --configure -a' to correct the problem."
+          exit 100
+        elif [ -e "$HOST/killing" ]; then
+          rm "$HOST/killing"
+          touch "$HOST/interrupted"
+          kill -KILL "$SCRIPT" $$
+        elif [ "$verb" = install ]; then
           grep "^$name " "$HOST/offers" | head -n 1 | sed "s/^$name //" >"$HOST/installed/$name"
           [ "$name" = "$word" ] || echo "${word#*=}" >"$HOST/installed/$name"
           case $name in etcd-server) unit=etcd.service ;; *) unit=$name.service ;; esac
@@ -114,6 +128,7 @@ final class SupplyPackageHost: Sendable {
       esac
     done
     """#,
+    "dpkg": #"case $* in *"--configure -a") rm -f "$HOST/interrupted" ;; esac"#,
     "apt-cache": #"grep "^$2 " "$HOST/offers" | sed 's/ / | /; s/$/ | repository/'"#,
     "dpkg-query": #"""
     for name; do :; done

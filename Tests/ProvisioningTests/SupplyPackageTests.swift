@@ -70,6 +70,18 @@ import Testing
     #expect(host.calls.filter { $0.hasPrefix("unmask") }.count == host.calls.filter { $0.hasPrefix("mask") }.count)
   }
 
+  @Test(arguments: ["install", "remove"])
+  func `If apt is killed, the next run lets dpkg finish and leaves no unit masked`(verb: String) async throws {
+    let host = try SupplyPackageHost(offers: kubernetes)
+    try host.killDuringNextInstallation()
+    #expect(await host.run("install", "kubelet=1.33.4").status != 0)
+    #expect(host.masked == ["etcd.service", "kubelet.service"])
+    #expect(await host.run(verb, "kubelet=1.33.4").status == 0)
+    #expect(host.masked.isEmpty)
+    #expect(host.installed.count == (verb == "install" ? 1 : 0))
+    #expect(!host.calls.contains("started kubelet.service"))
+  }
+
   @Test(arguments: ["apt", "dnf"])
   func `Only packages that were not there before are removed, and none that another one needs`(tool: String)
     async throws

@@ -14,6 +14,8 @@ DEBIAN_FRONTEND=noninteractive
 export LC_ALL DEBIAN_FRONTEND
 # The packages that this script has installed, one a line.
 list=${0%/*}/packages
+# The units that it has masked. The file is there only while packages are installed, or if that was interrupted.
+masks=$list.masked
 if command -v apt-get >/dev/null; then tool=apt; else tool=dnf; fi
 failed() {
   printf '%s\n' "$@" >&2
@@ -77,7 +79,35 @@ lacking() {
   esac
 }
 
+# Debian's packages start what they bring. Its etcd would take the member's ports, and a kubelet without a configuration lets
+# everybody in. A masked unit is not started.
+mask() {
+  if [ ! -e "$masks" ]; then
+    for unit in etcd.service kubelet.service; do
+      systemctl cat "$unit" >/dev/null 2>&1 || echo "$unit"
+    done >"$masks"
+    [ -e "$masks" ] || failed "cannot write $masks"
+  fi
+  while read -r unit; do systemctl -q --runtime mask "$unit" </dev/null 2>/dev/null; done <"$masks"
+}
+unmask() {
+  [ -e "$masks" ] || return 0
+  while read -r unit; do
+    systemctl -q --runtime unmask "$unit" </dev/null 2>/dev/null
+    # It would start at the next boot.
+    [ "$unit" != etcd.service ] || systemctl -q disable "$unit" </dev/null 2>/dev/null
+  done <"$masks"
+  rm -f -- "$masks"
+}
+# After an interruption, apt refuses to work until dpkg has finished what it began. If dpkg cannot, apt says why.
+resume() {
+  [ -e "$masks" ] || return 0
+  mask
+  [ "$tool" = dnf ] || dpkg --force-confold --configure -a >/dev/null 2>&1
+}
+
 install() {
+  resume
   chosen=
   names=
   fresh=
@@ -102,24 +132,14 @@ install() {
   if [ -n "$chosen" ]; then
     # Before the first one is there: after an interruption it is known whose they are.
     for name in $names; do printf '%s\n' "$name"; done >>"$list" || failed "cannot write $list"
-    # Debian's packages start what they bring. Its etcd would take the member's ports, and a kubelet without a configuration lets
-    # everybody in. A masked unit is not started. Masks in /run end with the next boot, even if this script is killed.
-    hidden=
-    for unit in etcd.service kubelet.service; do
-      systemctl cat "$unit" >/dev/null 2>&1 || hidden="$hidden $unit"
-    done
-    # shellcheck disable=SC2086 # lists
-    {
-      [ -z "$hidden" ] || systemctl -q --runtime mask $hidden 2>/dev/null
-      case $tool in
-      apt) said=$(apt -o Dpkg::Options::=--force-confold --no-remove --no-install-recommends install $chosen 2>&1) ;;
-      dnf) said=$(fedora install $chosen 2>&1) ;;
-      esac
-      status=$?
-      [ -z "$hidden" ] || systemctl -q --runtime unmask $hidden 2>/dev/null
-    }
-    # It would start at the next boot.
-    case $hidden in *etcd.service*) systemctl -q disable etcd.service 2>/dev/null ;; esac
+    mask
+    # shellcheck disable=SC2086 # a list
+    case $tool in
+    apt) said=$(apt -o Dpkg::Options::=--force-confold --no-remove --no-install-recommends install $chosen 2>&1) ;;
+    dnf) said=$(fedora install $chosen 2>&1) ;;
+    esac
+    status=$?
+    unmask
     if [ "$status" != 0 ]; then
       # What is not there now, the user may install, and then it is the user's.
       for name in $names; do
@@ -132,10 +152,13 @@ install() {
       failed "${why:-$(printf '%s\n' "$said" | tail -n 3)}" "install them on the host yourself:$names"
     fi
   fi
+  unmask
   case " $* " in *" containerd "*) systemctl -q enable --now containerd.service || failed "containerd does not start" "journalctl -u containerd says why" ;; esac
 }
 
 remove() {
+  resume
+  unmask
   [ -r "$list" ] || return 0
   # The last one first: it may need those before it.
   for name in $(tac "$list"); do
