@@ -46,6 +46,39 @@ import Testing
     }
   }
 
+  /// Three members of 3.6 that know of a downgrade to 3.5, with the versions of their storage.
+  private func goingBack(storage: [String]) -> ClusterFacts {
+    var observation = ObservedClusters(states: [.healthy, .healthy, .healthy], version: "3.6.11").observation
+    for (index, version) in storage.enumerated() {
+      observation.members[index].status?.downgradeTarget = "3.5.0"
+      observation.members[index].status?.storageVersion = version
+    }
+    return ClusterFacts(observation)
+  }
+
+  @Test func `A downgrade is enabled once, and is done only when every member has migrated its storage`() async throws {
+    try await TemporaryFolder.with { folder in
+      let run = try TrialRun(in: folder)
+      var areDone: [Bool] = []
+      for storage in [[], ["3.5.0", "3.5.0", "3.6.0"], ["3.5.0", "3.5.0", "3.5.0"]] {
+        let attempt = await run.execution.enableDowngrade(to: Version(3, 5, 32), goingBack(storage: storage))
+        if case .done = attempt { areDone.append(true) } else { areDone.append(false) }
+      }
+      #expect(areDone == [false, false, true])
+      #expect(run.member.downgrades == ["enable 3.5"])
+    }
+  }
+
+  @Test func `A downgrade is cancelled only if one was enabled`() async throws {
+    try await TemporaryFolder.with { folder in
+      let run = try TrialRun(in: folder)
+      _ = await run.execution.cancelDowngrade(goingBack(storage: []))
+      #expect(run.member.downgrades.isEmpty)
+      _ = await run.execution.cancelDowngrade(goingBack(storage: ["3.6.0", "3.6.0", "3.6.0"]))
+      #expect(run.member.downgrades == ["cancel 3.5"])
+    }
+  }
+
   @Test func `A member that restarts during founding is asked for its id again`() async throws {
     try await TemporaryFolder.with { folder in
       try folder.write("list", EtcdGatewayTests.list, mode: 0o644)

@@ -56,18 +56,27 @@ struct TrialRun {
   }
 }
 
-/// A member that can only transfer its leadership and carry out transactions.
+/// A member that can only transfer its leadership, accept a downgrade, and carry out transactions.
 final class AskedMember: EtcdAccess {
   /// Its keys and values.
   let store = StoredKeys()
 
   private let isCutOff: Bool
   private let targets = Mutex<[EtcdID]>([])
+  private let steps = Mutex<[String]>([])
 
   init(isCutOff: Bool) { self.isCutOff = isCutOff }
 
   /// The members that were to become the leader, in order.
   var asked: [EtcdID] { targets.withLock { $0 } }
+
+  /// The steps of a downgrade that it was asked for, in order.
+  var downgrades: [String] { steps.withLock { $0 } }
+
+  func downgrade(_ action: EtcdDowngradeAction, to version: Version) async throws(EtcdError) -> String {
+    steps.withLock { $0.append("\(action.rawValue) \(version.minorText)") }
+    return version.minorText
+  }
 
   private var none: EtcdError { EtcdError(.internal, member: "none", call: "none", why: "nobody asks this here") }
 

@@ -116,6 +116,50 @@ import Testing
     #expect(upgrade.stages.map(\.id) == [.update])
   }
 
+  @Test(arguments: [
+    ("3.4.23", Version(3, 5, 1), ["error upgrade.faulty"]),
+    ("3.5.16", Version(3, 5, 9), ["warning upgrade.older-release"]),
+    ("3.4.23", Version(3, 5, 16), []),
+  ])
+  func `An upgrade to a version of Kubernetes judges the etcd that the hosts have, not kubeadm's`(
+    _ running: String, _ program: Version, _ expected: [String]
+  ) throws {
+    var changed = try input(running: [running, running, running], wanted: Version(3, 5, 21), program: program)
+    changed.takesSnapshot = false
+    let findings = Planner(changed).upgrade(UpgradeRequest(etcd: Version(3, 5, 21))).findings
+    #expect(findings.filter { $0.severity != .note }.map { "\($0.severity) \($0.code)" } == expected)
+  }
+
+  @Test(arguments: [
+    (Version(3, 5, 1), "upgrade.faulty", true), (Version(3, 6, 4), "upgrade.learners", true),
+    (Version(3, 4, 23), "upgrade.downgrade", false), (Version(3, 5, 30), nil, false),
+  ])
+  func `A host's own etcd is judged before its member joins or is started`(
+    _ program: Version, _ code: String?, _ concernsStoppedMember: Bool
+  ) throws {
+    var changed = try input(
+      running: ["3.5.16", "3.5.16", "3.5.16"], wanted: Version(3, 5, 16), program: Version(3, 5, 16))
+    changed.observation.members[2].status = nil
+    changed.hosts[2].isHealthy = false
+    (changed.hosts[2].etcdVersion, changed.hosts[2].existing.etcdVersion) = (program, program)
+    let warning = Planner(changed).bootstrap().findings.first { $0.host == "c" && $0.subject == .upgrade }
+    #expect(warning?.severity == (concernsStoppedMember ? .warning : nil))
+    let others = zip(changed.spec.hosts, changed.observation.members).compactMap { host, member in
+      member.status.map {
+        EtcdMember(id: $0.memberID, name: host.name, peerURLs: [host.peerURL], clientURLs: [], isLearner: false)
+      }
+    }
+    let first = try #require(changed.observation.members[0].status)
+    changed.observation.members[0].memberList = EtcdMemberList(
+      header: EtcdAnswerHeader(clusterID: first.clusterID, memberID: first.memberID), members: others)
+    changed.membership = Membership(
+      spec: changed.spec, others: [], facts: ClusterFacts(changed.observation), observed: [:])
+    try #require(changed.membership?.joining.map(\.host) == ["c"])
+    let error = Planner(changed).bootstrap().findings.first { $0.host == "c" && $0.subject == .upgrade }
+    #expect(error?.code == code)
+    #expect(error.map { $0.severity == .error && $0.fix == "install etcd 3.5.16 on c first" } ?? true)
+  }
+
   /// An input whose manifests name another image than the current ones.
   private func exchanging(_ running: String, _ wanted: Version) throws -> PlanInput {
     var input = try input(running: [running, running, running], wanted: wanted)
@@ -195,7 +239,8 @@ import Testing
 
   @Test func `apply does not block a downgrade that someone has enabled`() throws {
     let refused = Planner(try goingBack(["3.6.11", "3.6.11", "3.6.11"], allowed: false)).bootstrap()
-    #expect(refused.findings.contains { $0.code == "upgrade.needed" && $0.severity == .error })
+    let needed = refused.findings.first { $0.code == "upgrade.needed" }
+    #expect(needed?.severity == .error && needed?.fix == "quorate upgrade --to 3.5.32")
     let plan = Planner(try goingBack(["3.6.11", "3.6.11", "3.6.11"], allowed: true)).bootstrap()
     #expect(!plan.isRefused, "\(plan.findings)")
     #expect(plan.findings.first { $0.code == "upgrade.going-back" }?.fix.hasPrefix("quorate apply") == true)

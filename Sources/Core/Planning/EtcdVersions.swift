@@ -81,7 +81,8 @@ struct EtcdVersions {
     else {
       return []
     }
-    let isBack = wanted < running
+    // From 3.6 on, `upgrade` can go back by one minor version.
+    let isBack = wanted < running && !UpgradePath(running: runningVersions, target: wanted).isDowngrade
     let fix =
       isBack
       ? input.keepsProgram(first)
@@ -98,6 +99,29 @@ struct EtcdVersions {
           : "an upgrade has rules of its own: which version may follow, a snapshot first, a way back",
         fix: knowsAllVersions ? fix : "they are left as they are until every member serves; then: \(fix)")
     ]
+  }
+
+  /// Hosts whose member is new or down, and whose own program must not run beside the other members. A new member is
+  /// refused. One that is down gets a warning, because the cluster may need it.
+  var unfitPrograms: [Finding] {
+    guard input.isFounded, let newest = runningVersions.values.max() else { return [] }
+    let joining = (input.membership?.joining ?? []).map(\.host)
+    let fitting = FaultyRelease.of(newest)?.isForbidden == true ? UpgradePath.sound(like: newest) : newest
+    return input.hosts.compactMap { host in
+      let name = host.host.name
+      guard host.programDecidesVersion, runningVersions[name] == nil, let program = host.etcdVersion,
+        !runningVersions.values.contains(program), program.minorText != downgradeTarget?.minorText
+      else { return nil }
+      // A member that is down may be the last one of an upgrade. Then the cluster still has its minor version.
+      guard joining.contains(name) || program.minor >= newest.minor,
+        let fault = UpgradePath(running: runningVersions, target: program).findings
+          .first(where: { $0.severity == .error })
+      else { return nil }
+      return Finding(
+        joining.contains(name) ? .error : .warning, code: fault.code, host: name,
+        what: "the members run etcd \(newest), and \(name) would come up as \(program)", why: fault.why,
+        fix: "install etcd \(fitting) on \(name) first")
+    }
   }
 
   /// The finding that a downgrade was enabled, and how far it is.

@@ -19,7 +19,7 @@ struct ApplyPlanner {
     let resuming = InterruptedWork(input: input).stages()
     var findings =
       input.findings + installing.findings + versions.change + versions.releaseChange(parts)
-      + versions.exchangedPrograms + adoptedDays
+      + versions.unfitPrograms + versions.exchangedPrograms + adoptedDays
       + input.hosts.compactMap { ClosedFolders(host: $0).finding }
     // If an interrupted exchange has left the runtime down, this plan starts it, or puts the earlier one back.
     findings.removeAll { $0.subject == .host(.lacks) && input.isExchangingRuntime(on: $0.host) }

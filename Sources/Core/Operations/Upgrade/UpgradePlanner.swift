@@ -88,9 +88,17 @@ struct UpgradePlanner {
     ]
   }
 
+  /// The release that the members will run. A version of Kubernetes accepts any release of its etcd's minor version, so
+  /// then the hosts' own programs count, and the oldest one is the least safe.
+  private var target: Version {
+    guard input.spec.etcdVersion == nil else { return request.etcd }
+    let programs = input.hosts.filter(\.programDecidesVersion).compactMap(\.etcdVersion)
+    return programs.filter { $0.minorText == request.etcd.minorText }.min() ?? request.etcd
+  }
+
   private var upgradeFindings: [Finding] {
     let running = versions.runningVersions
-    var findings = UpgradePath(running: running, target: request.etcd).findings
+    var findings = UpgradePath(running: running, target: target).findings
     // A version that is refused should not be installed, or brought to the hosts.
     let hasWay = !findings.contains { $0.severity == .error }
     if hasWay { findings += otherPrograms }
