@@ -1,5 +1,6 @@
 import Foundation
 import QuorateCore
+import QuorateTesting
 import Testing
 
 @testable import QuorateProvisioning
@@ -40,6 +41,34 @@ import Testing
     let start = try #require(texts.firstIndex(of: "systemctl restart containerd.service"))
     let imported = try #require(texts.firstIndex { $0.contains("images import") })
     #expect(start < imported)
+  }
+
+  @Test(
+    arguments: [
+      (nil, "ctr --namespace k8s.io images import"),
+      (
+        "unix:///run/k3s/containerd/containerd.sock",
+        "ctr --address /run/k3s/containerd/containerd.sock --namespace k8s.io images import"
+      ),
+      ("unix:///run/crio/crio.sock", "podman load --input"), ("unix:///run/cri-dockerd.sock", "docker load --input"),
+      ("unix:///run/other.sock", "there is no known program to import"),
+    ] as [(String?, String)])
+  func `Installed images go to the kubelet's runtime, whatever else the host has`(_ endpoint: String?, _ call: String)
+    async throws
+  {
+    var system = HostSystem.host()
+    system.runtimeEndpoint = endpoint
+    let commands = try await NamedReleases().supply.installation(of: .ofBareHost, on: system).activation
+    let command = try #require(commands.first { $0.summary.hasPrefix("import ") })
+    // The three programs only print how they were called. The archive is an empty file.
+    let fakes = #"""
+      d=$(mktemp -d) && trap 'rm -r "$d"' EXIT && cd "$d" && touch image.tar || exit
+      for p in ctr docker podman; do printf '#!/bin/sh\necho "${0##*/} $*"\n' >$p; chmod 755 $p; done
+      PATH=$d:$PATH "$@" image.tar
+      """#
+    let arguments = command.arguments.filter { !$0.hasPrefix(RuntimeCommands.imageFolder) }
+    let ending = await LocalProgram.run(["sh", "-c", fakes, "fakes"] + arguments)
+    #expect(ending.text == call + " image.tar\n", "\(ending.errorText)")
   }
 
   @Test func `What a host has already is not brought`() async throws {

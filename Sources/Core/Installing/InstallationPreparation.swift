@@ -66,10 +66,12 @@ struct InstallationPreparation {
 
   private func system(of host: HostInput, _ answer: SystemAnswer) -> HostSystem {
     let member = assessment.context(of: host.host, token: nil, phase: .founding)
-    return HostSystem(
+    var system = HostSystem(
       host: host.host.name, machine: answer.machine, distribution: answer.distribution, release: answer.release,
       relatives: answer.relatives, kubernetesVersion: member.kubernetesVersion, etcdVersion: member.etcdVersion,
       sandboxImage: host.service.images.first ?? "")
+    system.runtimeEndpoint = host.service.runtimeEndpoint
+    return system
   }
 }
 

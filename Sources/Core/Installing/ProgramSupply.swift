@@ -34,6 +34,8 @@ public struct HostSystem: Sendable, Codable, Hashable {
   public var etcdVersion: Version
   /// The image of a pod's sandbox that containerd is told to use.
   public var sandboxImage: String
+  /// The container runtime that the service manager uses: `unix:///run/crio/crio.sock`. Nil: the host has none yet.
+  public var runtimeEndpoint: String?
 
   /// Makes a value.
   public init(

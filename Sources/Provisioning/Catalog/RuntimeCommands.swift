@@ -14,31 +14,35 @@ enum RuntimeCommands {
   /// Imports archives of images into the runtime that the kubelet uses, and removes them: they are large, and the runtime has
   /// copied them. After an interruption this runs again. Archives that are gone have already been imported.
   ///
-  /// CRI-O shares its images with podman, and cri-dockerd with docker. If there is no program that imports, the runtime pulls the
-  /// images itself.
-  static func importImages(_ images: [String]) -> HostCommand {
+  /// If there is no program that imports, the runtime pulls the images itself.
+  static func importImages(_ images: [String], at endpoint: String?) -> HostCommand {
     HostCommand(
-      ["sh", "-c", importText, "quorate"] + images.map(archive), timeoutSeconds: 600,
+      ["sh", "-c", importText, "quorate", endpoint ?? ""] + images.map(archive), timeoutSeconds: 600,
       summary: "import \(images.joined(separator: ", "))")
   }
 
+  /// Sets `p`, the program for the images of the runtime whose endpoint is $1, and `a`, its socket. CRI-O shares its
+  /// images with podman, and cri-dockerd with docker. A host without a runtime gets containerd.
+  private static let programText =
+    "a=${1#unix://}; shift; case $a in *containerd* | \"\") p=ctr ;; *crio*) p=podman ;; *docker*) p=docker ;; "
+    + "*) p= ;; esac; "
+
   private static let importText =
-    "for f do [ -e \"$f\" ] || continue; "
-    + "if [ -S /run/crio/crio.sock ]; then p=podman; elif [ -S /run/cri-dockerd.sock ]; then p=docker; else p=ctr; fi; "
-    + "if ! command -v $p >/dev/null; then echo \"there is no $p to import $f\"; "
-    + "elif [ $p = ctr ]; then ctr --namespace k8s.io images import \"$f\" || exit 1; "
+    programText + "for f do [ -e \"$f\" ] || continue; "
+    + "if [ -z \"$p\" ] || ! command -v $p >/dev/null; then echo \"there is no ${p:-known program} to import $f\"; "
+    + "elif [ $p = ctr ]; then ctr ${a:+--address \"$a\"} --namespace k8s.io images import \"$f\" || exit 1; "
     + "else $p load --input \"$f\" || exit 1; fi; rm -f -- \"$f\"; done"
 
   /// Removes images that were imported. It is not an error if something still uses one, or if it is gone.
-  static func removeImages(_ images: [String]) -> HostCommand {
+  static func removeImages(_ images: [String], at endpoint: String?) -> HostCommand {
     HostCommand(
-      ["sh", "-c", removalText, "quorate"] + images, timeoutSeconds: 120,
+      ["sh", "-c", removalText, "quorate", endpoint ?? ""] + images, timeoutSeconds: 120,
       summary: "remove the images \(images.joined(separator: ", "))")
   }
 
   private static let removalText =
-    "if [ -S /run/crio/crio.sock ]; then podman rmi \"$@\"; elif [ -S /run/cri-dockerd.sock ]; then docker rmi \"$@\"; "
-    + "else ctr --namespace k8s.io images rm --sync \"$@\"; fi >/dev/null 2>&1; true"
+    programText + "case $p in ctr) ctr ${a:+--address \"$a\"} --namespace k8s.io images rm --sync \"$@\" ;; "
+    + "?*) $p rmi \"$@\" ;; esac >/dev/null 2>&1; true"
 
   /// Ends what still runs in a containerd that is about to be removed. Its containers would go on without it.
   ///

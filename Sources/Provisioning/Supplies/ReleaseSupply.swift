@@ -75,7 +75,7 @@ struct ReleaseSupply: ProgramSupply {
       result.items.append(.noSwap)
     }
     result.add(units)
-    try await add(unmet.images, on: system.host, architecture, to: &result)
+    try await add(unmet.images, on: system, architecture, to: &result)
     return result
   }
 
@@ -113,12 +113,12 @@ struct ReleaseSupply: ProgramSupply {
 
   /// Fetches images, and adds them and their import.
   private func add(
-    _ images: [String], on host: String, _ architecture: Architecture, to result: inout HostInstallation
+    _ images: [String], on system: HostSystem, _ architecture: Architecture, to result: inout HostInstallation
   ) async throws(RunFailure) {
     var imported: [String] = []
     for image in images {
       guard let archive = try await files.image(image, architecture: architecture.rawValue) else {
-        result.findings.append(.pulled([image], by: host))
+        result.findings.append(.pulled([image], by: system.host))
         continue
       }
       imported.append(image)
@@ -129,8 +129,8 @@ struct ReleaseSupply: ProgramSupply {
         HostInstallation.Item(name: image, version: "", bytes: archive.count, origin: files.origin(ofImage: image)))
     }
     guard !imported.isEmpty else { return }
-    result.activation.append(RuntimeCommands.importImages(imported))
-    result.removal.before.insert(RuntimeCommands.removeImages(imported), at: 0)
+    result.activation.append(RuntimeCommands.importImages(imported, at: system.runtimeEndpoint))
+    result.removal.before.insert(RuntimeCommands.removeImages(imported, at: system.runtimeEndpoint), at: 0)
   }
 
   private func promise(_ file: KeptFile) -> String {
