@@ -30,7 +30,7 @@ public enum AnsibleInventory {
     if case .groups(var groups)? = answer {
       groups.move(to: reading.groups, start: SourcePosition(file: file, line: 1, column: 1))
       var builder = builder
-      for finding in own.findings.findings where finding.code == "config.yaml.repeated-key" {
+      for finding in own.findings.findings where finding.isOfRepeatedKey {
         builder.findings.warning(
           "yaml.repeated-key", at: finding.position, finding.what,
           why: "Ansible uses only the last one, and the content of the others is lost", fix: finding.fix)

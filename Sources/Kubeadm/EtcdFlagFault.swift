@@ -1,9 +1,15 @@
 /// Why a member would not start with an argument: its etcd does not know the flag, or does not accept the value.
 package struct EtcdFlagFault: Sendable, Hashable {
+  /// The flag's name, or its value. The raw value is the end of a finding's code.
+  package enum Kind: String, Sendable {
+    case name = "flag-unknown"
+    case value = "flag-value"
+  }
+
   /// Whether this is certain. It is not for versions of etcd that this program does not know.
   package var isCertain: Bool
-  /// What kind of fault it is, for the codes of findings: `flag-unknown` or `flag-value`.
-  package var code: String
+  /// What is at fault.
+  package var kind: Kind
   /// What is wrong.
   package var what: String
   /// Why.
@@ -58,7 +64,7 @@ package struct EtcdFlagFault: Sendable, Hashable {
   ) -> EtcdFlagFault {
     let near = EditDistance.nearest(name, among: candidates.filter { $0.value != .ignored }.map(\.name), most: 4)
     return EtcdFlagFault(
-      isCertain: isCertain || near != nil, code: "flag-unknown",
+      isCertain: isCertain || near != nil, kind: .name,
       what: "\(etcd) \(isCertain || near != nil ? "does" : "may") not know the flag `\(name)`",
       why: "no member would start with it",
       fix: near.map { "did you mean `\($0)`?" } ?? "remove it, or write the flag as `etcd --help` shows it")
@@ -68,7 +74,7 @@ package struct EtcdFlagFault: Sendable, Hashable {
     let before = "experimental-" + name
     let isNamedOtherwise = EtcdFlagTable.knows(before, etcd)
     return EtcdFlagFault(
-      isCertain: isCertain, code: "flag-unknown",
+      isCertain: isCertain, kind: .name,
       what: "etcd \(etcd) \(isCertain ? "does" : "may") not know the flag `\(name)` yet",
       why: "it came with \(first); no member would start with it",
       fix: isNamedOtherwise
@@ -77,7 +83,7 @@ package struct EtcdFlagFault: Sendable, Hashable {
 
   private static func gone(_ name: String, _ etcd: Version, after last: Version, running: Version?) -> EtcdFlagFault {
     EtcdFlagFault(
-      isCertain: true, code: "flag-unknown", what: "etcd \(etcd) no longer has the flag `\(name)`",
+      isCertain: true, kind: .name, what: "etcd \(etcd) no longer has the flag `\(name)`",
       why: "etcd \(last.minorText) was the last to have it; no member would start with it",
       fix: successor(of: name, for: [etcd] + [running].compactMap(\.self)).map { "write `\($0)` instead" }
         ?? "remove it")
@@ -87,7 +93,7 @@ package struct EtcdFlagFault: Sendable, Hashable {
     let value = argument.value.count > 60 ? argument.value.prefix(60) + "…" : argument.value[...]
     let unit = EtcdFlagUnit(of: flag)
     return EtcdFlagFault(
-      isCertain: true, code: "flag-value", what: "`\(value)` is not a value that etcd accepts for `\(flag.name)`",
+      isCertain: true, kind: .value, what: "`\(value)` is not a value that etcd accepts for `\(flag.name)`",
       why: "it accepts \(flag.value.description)\(unit.map { " (\($0.rawValue))" } ?? "")",
       fix: flag.value.meant(by: argument.value, unit: unit).map { "write `\($0)`" } ?? "correct the value")
   }

@@ -12,7 +12,8 @@ extension EtcdFlagFault {
       + ofPairs(in: member.extraArguments).map(\.fault)
     return faults.filter(\.isCertain).map { fault in
       Finding(
-        .error, code: "etcd." + fault.code, host: member.host.name, what: fault.what, why: fault.why, fix: fault.fix)
+        .error, code: "etcd." + fault.kind.rawValue, host: member.host.name, what: fault.what, why: fault.why,
+        fix: fault.fix)
     }
   }
 
@@ -33,7 +34,7 @@ extension EtcdFlagFault {
     let longest: UInt64 = 50_000
     func fault(_ why: String, _ fix: String) -> EtcdFlagFault {
       EtcdFlagFault(
-        isCertain: true, code: "flag-value",
+        isCertain: true, kind: .value,
         what: "etcd does not start with `heartbeat-interval` \(beat) and `election-timeout` \(timeout)", why: why,
         fix: fix)
     }
@@ -65,7 +66,7 @@ extension EtcdFlagFault {
     }
     func fault(_ persist: String, _ sends: String, fix: String) -> EtcdFlagFault {
       EtcdFlagFault(
-        isCertain: true, code: "flag-value", what: "etcd does not start with only `\(persist)`",
+        isCertain: true, kind: .value, what: "etcd does not start with only `\(persist)`",
         why: "it stores what `\(sends)` sends", fix: fix)
     }
     let flag = "experimental-enable-lease-checkpoint"

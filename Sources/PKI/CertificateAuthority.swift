@@ -91,7 +91,7 @@ public final class CertificateAuthority {
   }
 
   /// The CA's certificate, PEM.
-  public func certificatePEM() throws(PluginError) -> [UInt8] { try PEM.encode("CERTIFICATE", try certificate.der()) }
+  public func certificatePEM() throws(PluginError) -> [UInt8] { Array(PEMBlock.text(try certificate.der()).utf8) }
 
   /// The CA's private key as kubeadm writes it: PEM, PKCS #1 or SEC 1.
   public func keyPEM() throws(PluginError) -> SecretBytes { try key.pem() }

@@ -103,7 +103,7 @@ public struct OpenSSLToolkit: CertificateToolkit {
 
   /// A signing request as a PEM file.
   public func pem(signingRequest csr: [UInt8]) throws(PluginError) -> [UInt8] {
-    try PEM.encode("CERTIFICATE REQUEST", csr)
+    Array(PEMBlock.text(csr, label: "CERTIFICATE REQUEST").utf8)
   }
 
   /// The certificates in a file, each as DER. The file is PEM (at most 16, in order) or DER (one).
@@ -141,7 +141,7 @@ public struct OpenSSLToolkit: CertificateToolkit {
     var text: [UInt8] = []
     for certificate in certificates {
       let bytes = try certificate.der()
-      if bytes != own { text += try PEM.encode("CERTIFICATE", bytes) }
+      if bytes != own { text += PEMBlock.text(bytes).utf8 }
     }
     return text
   }

@@ -40,16 +40,6 @@ enum PEM {
     return blocks
   }
 
-  /// Encodes a block, ending with a newline.
-  static func encode(_ label: String, _ content: [UInt8]) throws(PluginError) -> [UInt8] {
-    let output = try OpenSSLLibrary.allocated(BIO_new(BIO_s_mem()))
-    defer { BIO_free(output) }
-    guard PEM_write_bio(output, label, "", content, content.count) > 0 else {
-      throw OpenSSLLibrary.failure("PEM cannot be written")
-    }
-    return withContent(of: output) { Array($0) }
-  }
-
   /// Reads the contents of a memory BIO in place.
   static func withContent<Result>(of output: OpaquePointer, _ body: (UnsafeRawBufferPointer) -> Result) -> Result {
     var start: UnsafeMutablePointer<CChar>?

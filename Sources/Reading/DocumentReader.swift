@@ -275,3 +275,8 @@ package struct DocumentReader {
     return (UInt32(0xF0000)...0x10FFFF).lazy.compactMap { Unicode.Scalar($0) }.first { !used.contains($0) }
   }
 }
+
+extension Finding {
+  /// Whether a ``DocumentReader`` has found a key twice in one mapping.
+  package var isOfRepeatedKey: Bool { code == "config.yaml.repeated-key" }
+}

@@ -30,7 +30,7 @@ struct AlarmsListCommand: AsyncParsableCommand {
           console.result("  \(alarm.kind.rawValue.padded(to: 10)) \(name)")
         }
       }
-      let findings = survey.notFounded(spec).map { [$0] } ?? plan.findings.filter { $0.code.hasPrefix("alarm.") }
+      let findings = survey.notFounded(spec).map { [$0] } ?? plan.findings.filter { $0.subject == .alarmCause }
       let causes = findings.filter { $0.severity == .error }
       if console.format == .text, alarms.isEmpty, causes.isEmpty { console.result("  no active alarm") }
       driver.tell(findings)

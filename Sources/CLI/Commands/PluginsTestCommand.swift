@@ -121,7 +121,7 @@ struct PluginsTestCommand: AsyncParsableCommand {
     let errors = loaded.findings.filter { $0.severity == .error }
     for var finding in errors {
       // No folder leads to a plugin that has no manifest.
-      if !subject.preparation.isEmpty, finding.code == "config.unknown-plugin",
+      if !subject.preparation.isEmpty, finding.subject == .configuration(.unknownPlugin),
         finding.what.hasSuffix("`\(subject.name)`")
       {
         finding.why = "a configuration finds a plugin by its manifest"

@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import QuorateCore
 
 /// The exit statuses a script can rely on (64 and above as in sysexits.h).
 enum ExitStatus: Int32, CaseIterable {
@@ -24,16 +25,18 @@ enum ExitStatus: Int32, CaseIterable {
 
   /// The status that says most of several failures.
   init(of codes: [String]) {
-    if codes.contains("run.locked") || codes.contains("issuer.pending") {
-      self = .waiting
-    } else if codes.contains(where: { $0.hasPrefix("config.") || $0.hasPrefix("plugin.") }) {
-      self = .configuration
-    } else if codes.contains(where: { $0.hasPrefix("usage.") }) {
-      self = .usage
-    } else if codes.contains("transport.unreachable") || codes.contains("transport.timed-out") {
-      self = .unreachable
-    } else {
-      self = .failed
-    }
+    let statuses = codes.map { ExitStatus(about: Finding.Subject(code: $0)) }
+    self = [.waiting, .configuration, .usage, .unreachable].first(where: statuses.contains) ?? .failed
+  }
+
+  private init(about subject: Finding.Subject) {
+    self =
+      switch subject {
+      case .lock, .pendingCertificate: .waiting
+      case .configuration, .plugin: .configuration
+      case .usage: .usage
+      case .connection(.unreachable): .unreachable
+      default: .failed
+      }
   }
 }

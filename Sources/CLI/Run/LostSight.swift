@@ -18,7 +18,7 @@ struct LostSight {
   init?(_ failures: [RunFailure], leftOut: Set<String> = []) {
     self.failures = failures.filter { failure in
       switch failure.subject {
-      case .connection(.lost): true
+      case .connection(.lost), .connection(.unreachable): true
       // The code that cancelled it reports why.
       case .connection(.cancelled): false
       default: !leftOut.contains(failure.host ?? "")
@@ -26,7 +26,7 @@ struct LostSight {
     }
     guard let first = self.failures.first else { return nil }
     let hosts = self.failures.compactMap(\.host).joined(separator: ", ")
-    let isLost = self.failures.allSatisfy { $0.subject == .connection(.lost) }
+    let isLost = self.failures.allSatisfy(\.isOfLostHost)
     failure = RunFailure(
       host: self.failures.count == 1 ? first.host : nil, code: first.code,
       what: "the plan was carried out, and then "

@@ -79,7 +79,7 @@ struct MemberEdit {
   ) -> Finding {
     guard let line = finding.position?.line, lines.indices.contains(line - 1) else { return finding }
     // The file itself was YAML before, and what an entry leaves open is noticed after it.
-    let isOfForm = finding.code.hasPrefix("config.yaml.")
+    let isOfForm = finding.subject == .configuration(.yaml)
     for case let (name, entry)? in changes.map(\.newEntry) where isOfForm || lines[line - 1].hasSuffix("- " + entry) {
       var finding = finding
       finding.position = nil
@@ -96,7 +96,7 @@ struct MemberEdit {
   private static func explained(
     _ finding: Finding, after changes: [HostListEdit.Change], _ hosts: [HostSpec], _ arguments: String
   ) -> Finding {
-    guard finding.subject == .evenHosts, finding.severity == .error else { return finding }
+    guard finding.subject == .configuration(.evenHosts), finding.severity == .error else { return finding }
     let count = names(after: changes, hosts).count
     let replace = "quorate member replace\(arguments) OLD NAME=ADDRESS"
     let allow = "set `spec.allowEvenMembers: true`"

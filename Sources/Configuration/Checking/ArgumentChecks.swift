@@ -51,11 +51,11 @@ extension SpecAssembly {
       checkURLs(text, of: bare, at: inner)
       let argument = EtcdArgument(name: name, value: text)
       if var fault = EtcdFlagFault.of(argument, for: startingEtcd) {
-        if fault.code == "flag-value", pathsFromFiles.contains(inner) {
+        if fault.kind == .value, pathsFromFiles.contains(inner) {
           fault.what = "the value that `\(inner)` gets from a file is not one that etcd accepts"
           fault.fix = "correct the file, or name another one"
         }
-        report(fault, at: fault.code == "flag-unknown" ? place : positions[inner])
+        report(fault, at: fault.kind == .name ? place : positions[inner])
       }
       arguments.append(argument)
     }
@@ -90,7 +90,8 @@ extension SpecAssembly {
   private mutating func report(_ fault: EtcdFlagFault, at place: SourcePosition?) {
     findings.add(
       Finding(
-        fault.isCertain ? .error : .warning, code: "config.etcd." + fault.code, position: place, what: fault.what,
+        fault.isCertain ? .error : .warning, code: "config.etcd." + fault.kind.rawValue, position: place,
+        what: fault.what,
         why: fault.why, fix: fault.fix))
   }
 

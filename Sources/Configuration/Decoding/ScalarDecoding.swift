@@ -68,7 +68,7 @@ extension SettingsDecoder {
   private mutating func isFine(_ scalar: ScalarText, form: String, at path: String, place: SourcePosition) -> Bool {
     guard let fault = TextCheck.fault(in: scalar.text, form: form) else { return true }
     let what =
-      fault.code == "empty"
+      fault.isOfEmptyText
       ? "`\(path)` is empty\(scalar.references.isEmpty ? "" : ": \(scalar.source)")"
       : "`\(path)` is \(scalar.shown), \(fault.what)"
     findings.error(fault.code, at: place, what, why: fault.why, fix: fault.fix)

@@ -85,7 +85,7 @@ public struct StarterConfiguration: Sendable {
   private func aboutHosts(_ finding: Finding) -> Finding {
     var finding = finding
     finding.position = nil
-    if finding.code == "config.hosts.even", finding.severity == .error {
+    if finding.subject == .configuration(.evenHosts), finding.severity == .error {
       finding.fix =
         inventory.map { "take one more host, or one less, from \($0.source)" } ?? "name one more host, or one less"
     }
@@ -93,9 +93,9 @@ public struct StarterConfiguration: Sendable {
   }
 
   private func report(_ fault: TextFault, _ subject: String, _ value: String, _ findings: inout FindingCollector) {
-    let isEmpty = fault.code == "empty"
     findings.error(
-      "init." + fault.code, at: nil, isEmpty ? "\(subject) is empty" : "\(subject) is \(shown(value)), \(fault.what)",
+      "init." + fault.code, at: nil,
+      fault.isOfEmptyText ? "\(subject) is empty" : "\(subject) is \(shown(value)), \(fault.what)",
       why: fault.why, fix: fault.fix)
   }
 

@@ -336,7 +336,7 @@ extension PlanExecution.StageResult {
 extension RunFailure {
   /// Whether it came before a file was put into place on the host, or is the connection's.
   fileprivate var isBeforeChanges: Bool {
-    [.host(.changed), .host(.notPrepared), .host(.spared), .connection(.lost)].contains(subject)
+    isOfLostHost || [.host(.changed), .host(.notPrepared), .host(.spared)].contains(subject)
   }
 
   /// Whether the files are in place, and the member is not as it should be.

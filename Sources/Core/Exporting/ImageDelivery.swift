@@ -137,7 +137,7 @@ struct ImageDelivery {
         why: error.why, fix: "install or start the container runtime, or name its program with --runtime")
     }
     var failure = RunFailure(error, doing: "load images on", host: host)
-    if failure.code == "host.import" {
+    if failure.subject == .host(.rejectedImages) {
       failure.fix = "check the archive: it must be written by `docker save` or `ctr images export`, and not compressed"
     }
     return failure

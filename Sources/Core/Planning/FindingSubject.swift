@@ -1,6 +1,6 @@
 extension Finding {
-  /// What a finding, or a failure, is about: what decides whom it concerns. Its code is a name for programs and people; what
-  /// follows from it follows from this, and this place alone reads codes.
+  /// What a finding or a failure is about. Plans, runs and commands decide by this, never by the code, which is a name for
+  /// people and scripts.
   package enum Subject: Sendable, Hashable {
     /// A host that cannot be reached.
     case connection(Connection)
@@ -38,16 +38,32 @@ extension Finding {
     case pendingCertificate
     /// A snapshot.
     case snapshot(Snapshot)
-    /// The configuration has an even number of hosts.
-    case evenHosts
+    /// The configuration.
+    case configuration(Configuration)
+    /// A plugin cannot be loaded, or has failed.
+    case plugin
+    /// The command line.
+    case usage
     /// Anything else: it matters to every verb.
     case other
 
     package enum Connection: Sendable, Hashable {
-      /// It cannot be made, or was lost.
+      /// The host cannot be reached, or does not answer in time.
+      case unreachable
+      /// It was lost, or cannot be made for another reason.
       case lost
       /// The user ended it.
       case cancelled
+    }
+
+    package enum Configuration: Sendable, Hashable {
+      /// It has an even number of hosts.
+      case evenHosts
+      /// It is not valid YAML.
+      case yaml
+      /// It names a plugin that was not found.
+      case unknownPlugin
+      case other
     }
 
     package enum Cluster: Sendable, Hashable {
@@ -88,6 +104,8 @@ extension Finding {
       case notServed
       /// A command of the user's failed before anything else was done there.
       case spared
+      /// Its runtime rejects an archive of images.
+      case rejectedImages
       case other
     }
 
@@ -182,7 +200,7 @@ extension Finding.Subject {
     let name = parts[1]
     self =
       switch parts[0] {
-      case "transport": .connection(name == "cancelled" ? .cancelled : .lost)
+      case "transport": .connection(Connection(name))
       case "cluster": .cluster(Cluster(name))
       case "host": .host(Host(name))
       case "hosts": .hosts
@@ -201,7 +219,32 @@ extension Finding.Subject {
       case "issuer" where name == "pending": .pendingCertificate
       case "operator" where name == "not-begun": .host(.spared)
       case "snapshot": .snapshot(Snapshot(name))
-      case "config" where name == "hosts.even": .evenHosts
+      case "config": .configuration(Configuration(name))
+      case "plugin": .plugin
+      case "usage": .usage
+      default: .other
+      }
+  }
+}
+
+extension Finding.Subject.Connection {
+  fileprivate init(_ name: String) {
+    self =
+      switch name {
+      case "unreachable", "timed-out": .unreachable
+      case "cancelled": .cancelled
+      default: .lost
+      }
+  }
+}
+
+extension Finding.Subject.Configuration {
+  fileprivate init(_ name: String) {
+    self =
+      switch name {
+      case "hosts.even": .evenHosts
+      case _ where name.hasPrefix("yaml."): .yaml
+      case "unknown-plugin": .unknownPlugin
       default: .other
       }
   }
@@ -237,6 +280,7 @@ extension Finding.Subject.Host {
       case "makefolder", "stage", "put", "stream": .notPrepared
       case "await": .awaiting
       case "served": .notServed
+      case "import": .rejectedImages
       default: .other
       }
   }
@@ -309,4 +353,7 @@ extension Finding.Subject.Snapshot {
 extension RunFailure {
   /// What it is about.
   package var subject: Finding.Subject { Finding.Subject(code: code) }
+
+  /// Whether the connection to the host failed, and not because the user ended it.
+  package var isOfLostHost: Bool { subject == .connection(.lost) || subject == .connection(.unreachable) }
 }

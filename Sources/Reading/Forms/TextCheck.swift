@@ -8,7 +8,11 @@ package enum TextCheck {
       return invisible(scalar)
     }
     if known.contains(form) {
-      if text.isEmpty { return TextFault("empty", "which is empty", fix: "write the \(form)") }
+      if text.isEmpty {
+        var fault = TextFault("empty", "which is empty", fix: "write the \(form)")
+        fault.isOfEmptyText = true
+        return fault
+      }
       if text.allSatisfy(\.isWhitespace) { return TextFault("blank", "which is blank", fix: "write the \(form)") }
     }
     switch form {

@@ -7,6 +7,9 @@ package struct TextFault: Equatable {
   package var why: String
   package var fix: String
 
+  /// Whether there is no text at all, so that there is no value to show.
+  package var isOfEmptyText = false
+
   package init(_ code: String, _ what: String, why: String = "", fix: String = "") {
     self.code = code
     self.what = what
