@@ -98,6 +98,8 @@ struct RandomKills {
   /// A folder with the etcd that the members were last upgraded to.
   private var programs: String?
   private var upgrades = 0
+  /// The commands that have not had a turn yet. Even a short test kills each of them.
+  private var untried: [Kind] = [.renewal, .replacement, .rotation, .upgrade]
 
   init(seed: UInt64) {
     self.seed = seed
@@ -119,6 +121,7 @@ struct RandomKills {
 
   /// The next command to kill, among those that a client may write during. Slow ones are chosen less often.
   mutating func next() -> Kind {
+    if !untried.isEmpty { return untried.remove(at: index(below: untried.count)) }
     let kinds: [Kind] = [.renewal, .replacement, .renewal, .rotation, .replacement, .renewal, .upgrade]
     return kinds[index(below: kinds.count)]
   }
@@ -139,14 +142,9 @@ struct RandomKills {
     case .replacement: command = arguments
     case .restore: command = ["restore", "backup.db", "--cluster", "laptop", "--no-backup"]
     case .upgrade:
-      upgrades += 1
-      let etcd = try #require(
-        ["/usr/bin/etcd", "/usr/local/bin/etcd"].first(where: FileManager.default.isExecutableFile))
-      let folder = laptop.someone.folder.appending(path: "programs-\(upgrades)")
-      try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
-      try FileManager.default.copyItem(atPath: etcd, toPath: folder.path + "/etcd")
-      let said = try await laptop.someone.run(etcd, "--version").output
-      programs = folder.path
+      let folder = try nextRelease(on: laptop)
+      let said = try await laptop.someone.run(folder + "/etcd", "--version").output
+      programs = folder
       let version = try #require(said.firstMatch(of: /etcd Version: (\S+)/)?.output.1)
       command = ["upgrade", "--to", String(version), "--yes"]
     }
@@ -179,6 +177,22 @@ struct RandomKills {
     #expect(again.status == 0, "\(last)\n\(said)once more: \(again.everything)")
     // What a killed run has done need not be done again, so a whole run takes at least as long.
     seconds[kind] = max(seconds[kind] ?? 0, begun.duration(to: .now) / .seconds(1))
+  }
+
+  /// A new folder with etcd's programs. The first upgrade goes to the next minor version if the lab has built one
+  /// (QUORATE_NEWER_ETCD). Later ones exchange the program for a copy of itself.
+  private mutating func nextRelease(on laptop: Laptop) throws -> String {
+    upgrades += 1
+    let files = FileManager.default
+    let places = [ProcessInfo.processInfo.environment["QUORATE_NEWER_ETCD"], "/usr/bin", "/usr/local/bin"]
+    let source = try #require(places.compactMap(\.self).first { files.isExecutableFile(atPath: $0 + "/etcd") })
+    let folder = laptop.someone.folder.appending(path: "programs-\(upgrades)").path
+    try files.createDirectory(atPath: folder, withIntermediateDirectories: true)
+    try files.copyItem(atPath: source + "/etcd", toPath: folder + "/etcd")
+    for tool in ["/etcdctl", "/etcdutl"] where files.isExecutableFile(atPath: source + tool) {
+      try files.createSymbolicLink(atPath: folder + tool, withDestinationPath: source + tool)
+    }
+    return folder
   }
 
   /// Checks from outside that everything is as if no run had been killed.
