@@ -88,7 +88,7 @@ struct PluginBenchmark {
   func certificates(members: Int, rounds: Int) async throws {
     let cluster = try Cluster(.ecdsaP256, members: min(members, Self.batch))
     let ways = try await ways().dropLast()
-    // The first call starts a process, which is no matter of how many certificates there are.
+    // The first call starts a process, however many certificates there are.
     for way in ways { _ = try await cluster.makeCertificates(by: way.issuer) }
     for _ in 0..<rounds {
       var whole = [Double](repeating: 0, count: ways.count)

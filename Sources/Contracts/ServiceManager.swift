@@ -47,14 +47,14 @@ public struct ServiceReply: Sendable, Codable, Hashable {
   public var start: [HostCommand]
   /// Whether ``start`` is needed although every file is right: the member is not running.
   public var needsStart: Bool
-  /// How a running member is made to take a changed manifest; empty where writing the manifest does it.
+  /// How a running member is made to take a changed manifest; empty if writing the manifest is enough.
   public var restart: [HostCommand]
   /// Whether ``restart`` is needed even though every file is right: the member runs something other than its manifest
   /// says, as after a crash between writing the manifest and the restart. It interrupts a running member, so the gate
   /// comes first.
   public var needsRestart: Bool
   /// A command that prints what tells one instance of the member from another, a line for each that runs on the host, and
-  /// nothing where none does. Another manifest makes another instance; the wait for a restart ends when one answers and
+  /// nothing if none does. Another manifest makes another instance; the wait for a restart ends when one answers and
   /// none of those before is left. Nil: a restart is one of the process that answers, and its start time tells.
   public var instance: HostCommand?
   /// How to find out why the member does not start or does not serve; nil: errors refer the user to the host's logs.

@@ -104,7 +104,7 @@ package struct DocumentReader {
     while let next = try text.next() {
       documents.append(next)
       guard !several else { continue }
-      // The mark is that of the document's content; `---` stands in its line or above it.
+      // The mark is that of the document's content; `---` is on that line or above it.
       let last = min(next.place.line, source.lines.count)
       let line = (1...max(last, 1)).last { source.lines[$0 - 1].starts(with: "---".unicodeScalars) } ?? last
       findings.error(

@@ -20,7 +20,7 @@ import Testing
     }
   }
 
-  @Test func `A folder that others can write to is a difference, whoever made it`() throws {
+  @Test func `A folder that others can write to is a difference, no matter who made it`() throws {
     for (path, right) in [(\HostLayout.etcdPKIFolder, UInt16(0o755)), (\.dataFolder, 0o700)] {
       let steps = corrected({ $0[keyPath: path] }, mode: 0o777)
       guard case .setAttributes(_, let mode, _, _, let reasons)? = steps.first else {

@@ -50,7 +50,7 @@ import Testing
 
   private func steps(_ plan: Plan) -> [String] { plan.stages.flatMap(\.hosts).flatMap(\.steps).map(\.summary) }
 
-  @Test func `What a host lacks is installed first and alone, and its absence is no error then`() throws {
+  @Test func `What a host lacks is installed first and alone, and its absence is then not an error`() throws {
     let plan = Planner(input()).bootstrap()
     #expect(!plan.isRefused && plan.onlyInstalls && plan.onlyResumes, "\(plan.findings)")
     #expect(plan.stages.first?.hosts.map(\.host) == ["a"])

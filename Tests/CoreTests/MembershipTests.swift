@@ -302,7 +302,7 @@ import Testing
 
   @Test
   func
-    `Whoever repeats a rebuild that was cut off in its last look is told that the member is healthy, not that it failed`()
+    `Repeating a rebuild that was cut off in its last check reports a healthy member, not a failure`()
     throws
   {
     let all = ["a", "b", "c"]

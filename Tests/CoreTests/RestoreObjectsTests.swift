@@ -151,7 +151,7 @@ import Testing
       }
       #expect(store.writes == [Self.key("a")])
       guard case .refused(let why, _, let code) = await run.execution.putBack(keys, facts) else {
-        Issue.record("nobody is told of the other value")
+        Issue.record("the other value is not reported")
         return
       }
       #expect(code == "restore.newer" && why.contains("configmaps shop/b"), "\(why)")

@@ -208,18 +208,18 @@ import Testing
   }
 
   @Test func `A reinstalled host gets its certificates and service before anything is restored`() {
-    var anew = input(isHealthy: false)
-    anew.hosts[1].observed.answers = ProbeAnswers()
-    for index in anew.hosts[1].pairs.indices { anew.hosts[1].pairs[index].renewal = ["missing"] }
-    let plan = Planner(anew).restore(request())
+    var fresh = input(isHealthy: false)
+    fresh.hosts[1].observed.answers = ProbeAnswers()
+    for index in fresh.hosts[1].pairs.indices { fresh.hosts[1].pairs[index].renewal = ["missing"] }
+    let plan = Planner(fresh).restore(request())
     #expect(!plan.isRefused, "\(plan.findings)")
     #expect(plan.stages.prefix(3).map(\.id) == [.service, .files, .preparing])
     #expect(plan.stages.first { $0.id == .files }?.hosts.map(\.host) == ["b"])
     #expect(!steps(plan, .files).contains { $0.writes(layout.memberRecord) })
     #expect(steps(plan, .restoring).contains { $0.writes(layout.memberRecord) })
     // A member that serves must be corrected by other commands.
-    anew.hosts[1].isHealthy = true
-    #expect(Planner(anew).restore(request()).findings.contains { $0.code == "restore.not-ready" })
+    fresh.hosts[1].isHealthy = true
+    #expect(Planner(fresh).restore(request()).findings.contains { $0.code == "restore.not-ready" })
   }
   @Test func `A restore is not continued from a different snapshot`() {
     var begun = input()
@@ -253,11 +253,11 @@ import Testing
   }
 
   @Test func `A reinstalled host is not restored if no issuer can sign its certificates`() {
-    var anew = input(isHealthy: false)
-    anew.authority = .existing(certificate: Array("ca".utf8), key: .operatorFile(""))
-    #expect(!Planner(anew).restore(request()).findings.contains { $0.code == "ca.key-missing" })
-    for index in anew.hosts[1].pairs.indices { anew.hosts[1].pairs[index].renewal = ["missing"] }
-    let finding = Planner(anew).restore(request()).findings.first { $0.code == "ca.key-missing" }
+    var fresh = input(isHealthy: false)
+    fresh.authority = .existing(certificate: Array("ca".utf8), key: .operatorFile(""))
+    #expect(!Planner(fresh).restore(request()).findings.contains { $0.code == "ca.key-missing" })
+    for index in fresh.hosts[1].pairs.indices { fresh.hosts[1].pairs[index].renewal = ["missing"] }
+    let finding = Planner(fresh).restore(request()).findings.first { $0.code == "ca.key-missing" }
     #expect(finding?.severity == .error && finding?.fix.contains("restore without them") == true)
   }
 

@@ -43,9 +43,9 @@ import Testing
   @Test func `A snapshot that is not known to be from this cluster is not in its series, even from the same hosts`()
     throws
   {
-    let (before, anew) = (try record("a", day: 1, [1, 2, 3]), try record("b", day: 2, [1, 2, 3]))
-    let series = SnapshotSeries(of: spec, among: [before, anew])
-    #expect(series.contains(anew) && !series.contains(before))
+    let (before, fresh) = (try record("a", day: 1, [1, 2, 3]), try record("b", day: 2, [1, 2, 3]))
+    let series = SnapshotSeries(of: spec, among: [before, fresh])
+    #expect(series.contains(fresh) && !series.contains(before))
   }
 
   @Test func `A cluster is recognised by most of its members, and not at all if it now has other hosts`() throws {

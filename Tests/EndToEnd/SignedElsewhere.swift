@@ -217,8 +217,8 @@ import Testing
       #expect(waiting.count == 2)
       // It changes again before that is signed.
       try laptop.someone.write(named("second.example"), to: "cluster.yaml")
-      let anew = try await site.apply()
-      #expect(anew.status == 75, "\(anew.everything)")
+      let fresh = try await site.apply()
+      #expect(fresh.status == 75, "\(fresh.everything)")
       #expect(try Set(site.waiting().keys) == Set(waiting.keys))
       #expect(try Set(site.waiting().values).isDisjoint(with: waiting.values))
       #expect(try laptop.someone.read("requests/infra1-server.ext").contains("second.example"))

@@ -330,7 +330,7 @@ import Testing
       testDescription: "writes a message that is none", script: #"any() { echo '{"secrets":["c2VjcmV0"]'; }"#,
       error: unreadable + "a line on its standard output is not a JSON object"),
     Case(
-      testDescription: "writes what is no answer", script: "any() { echo '{}'; }",
+      testDescription: "writes something other than an answer", script: "any() { echo '{}'; }",
       error: unreadable + "a line on its standard output has none of reply, log, progress and question"),
     Case(
       testDescription: "has another status", script: #"any() { echo "{\"reply\":$call,\"status\":\"maybe\"}"; }"#,

@@ -19,7 +19,7 @@ struct KeyGeneration {
   }
 
   func run() throws {
-    // The library's own start is no part of it.
+    // The library's own startup is not measured.
     EVP_PKEY_free(bench_ec_key("P-256"))
     let left = Mutex(count)
     let (bits, start) = (rsaBits, monotonic())

@@ -12,7 +12,7 @@ struct Member: Sendable, CustomStringConvertible {
     let parts = text.split(separator: "@", maxSplits: 1)
     let address = parts.first?.split(separator: ":") ?? []
     guard address.count == 2, let port = UInt16(address[1]) else {
-      throw Failure("`\(text)` is no member: write ADDRESS:PORT or ADDRESS:PORT@NAMESPACE")
+      throw Failure("`\(text)` is not a member: write ADDRESS:PORT or ADDRESS:PORT@NAMESPACE")
     }
     host = String(address[0])
     self.port = port

@@ -45,7 +45,7 @@ struct Report {
 }
 
 extension Double {
-  /// With so many digits behind the point.
+  /// With this many digits after the decimal point.
   func text(_ digits: Int) -> String {
     var scale = 1.0
     for _ in 0..<digits { scale *= 10 }

@@ -19,9 +19,9 @@ final class EventReporter: Sendable {
     var sent: [String: Int] = [:]
     /// How much of the leader's log each learner has, in percent.
     var caughtUp: [String: Int] = [:]
-    /// Whose snapshot comes, and how much of it is here.
+    /// Which member's snapshot is arriving, and how much has arrived.
     var received: String?
-    /// Whose files of before are put back.
+    /// The hosts whose previous files are being restored.
     var takenBack: Set<String> = []
     var ticker: Task<Void, Never>?
   }

@@ -10,7 +10,7 @@ struct ConfiguredFiles {
   private let makesAuthority: Bool
   private let files = OperatorFiles()
 
-  /// - Parameter makesAuthority: Whether the issuer makes a CA where there is none.
+  /// - Parameter makesAuthority: Whether the issuer makes a CA if there is none.
   init(_ spec: ClusterSpec, _ loaded: LoadedConfiguration, makesAuthority: Bool) {
     self.spec = spec
     self.loaded = loaded

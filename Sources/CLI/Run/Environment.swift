@@ -32,7 +32,7 @@ enum Environment {
   /// Seconds since 1970.
   static func now() -> Double { ThisMachine.now() }
 
-  /// How far this machine's time zone is ahead of UTC; 0 where it has none.
+  /// How far this machine's time zone is ahead of UTC; 0 if it has none.
   static func secondsAheadOfUTC(at moment: Instant) -> Int64 {
     var seconds = time_t(moment.secondsSinceEpoch)
     var parts = tm()

@@ -1,7 +1,8 @@
 internal import Glibc
 internal import QuorateCore
 
-/// A user's own systemd ends with his last session, and his timers with it, unless lingering is enabled (loginctl(1)).
+/// A user's own systemd ends with their last session, and their timers with it, unless lingering
+/// is enabled (loginctl(1)).
 extension OperatorTimer {
   /// The finding that the timer does not run while its user is logged out; nil: it does, or this is unknown. It
   /// blocks.

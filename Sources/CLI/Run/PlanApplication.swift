@@ -50,7 +50,7 @@ struct PlanApplication {
   ///   - secrets: Where passwords come from, if the command has already asked for one; nil: from the connection's
   ///     options.
   ///   - snapshot: What a restore restores.
-  ///   - objects: The same, where it is single objects.
+  ///   - objects: The same, when single objects are restored.
   ///   - confirmed: The cluster's name, where the user gave it to confirm that data is lost.
   ///   - continuation: The command that goes on after an interruption; nil: the same.
   ///   - otherHosts: Hosts that the configuration has no more.
@@ -250,7 +250,7 @@ struct PlanApplication {
     return false
   }
 
-  /// Tells of a run that was asked to stop when its last step was done already.
+  /// Reports a run that was asked to stop after its last step was already done.
   ///
   /// - Parameter isOver: Whether nothing of the plan is left to be done.
   private func interrupted(_ report: RunReport, _ plan: Plan, isOver: Bool = false) -> ExitCode {

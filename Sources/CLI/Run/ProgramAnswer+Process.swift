@@ -57,7 +57,7 @@ extension ProgramAnswer {
     }
     let status = process.reap()
     let lines = lines(said)
-    // The first line that tells of an error, else the last one.
+    // The first line that mentions an error, else the last one.
     let complaint = lines.first { $0.hasPrefix("ERROR") || $0.hasPrefix("[ERROR") } ?? lines.last
     var answer = ProgramAnswer(
       isSuccess: status == .exited(0), output: output,

@@ -124,7 +124,7 @@ struct RunDriver {
   ///
   /// - Parameters:
   ///   - nodes: Control-plane nodes that are looked at as well.
-  ///   - allowingUnreachable: Whether the locks are taken also where not all hosts could be reached.
+  ///   - allowingUnreachable: Whether the locks are taken even if some hosts could not be reached.
   ///   - leavingOut: Whether a host that cannot be asked for its lock counts as one that cannot be reached.
   /// - Returns: What was seen, and the failures to connect among its failures.
   func survey(

@@ -76,7 +76,7 @@ final class SnapshotFilter: Sendable {
           poll(&wish, 1, -1)
           let written = buffer[offset..<count].withUnsafeBytes { Glibc.write(input, $0.baseAddress, $0.count) }
           if written < 0 && (errno == EINTR || errno == EAGAIN) { continue }
-          // Whoever does not want the rest says so by how it ends.
+          // If the program does not want the rest, its exit status says so.
           guard written > 0 else { return nil }
           offset += written
         }

@@ -22,7 +22,7 @@ struct SnapshotPlace {
 
   /// The place that a command names, or else the configuration; the cluster's own folder without either.
   ///
-  /// - Parameter named: What stands behind `--store`: a folder, or `s3://…`; nil: nothing.
+  /// - Parameter named: The value of `--store`: a folder, or `s3://…`; nil: nothing.
   init(_ named: String?, spec: ClusterSpec, loaded: LoadedConfiguration?) throws(RunFailure) {
     guard named != nil || spec.snapshotStore != nil else {
       self.init(folder: try SnapshotFolder.standard(cluster: spec.name))

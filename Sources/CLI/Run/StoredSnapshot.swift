@@ -11,7 +11,7 @@ struct StoredSnapshot {
   ///
   /// - Parameters:
   ///   - text: What the user calls it: a path, an address as `quorate snapshot list` prints it, or a name in the store.
-  ///   - store: What stands behind `--store`; nil: nothing.
+  ///   - store: The value of `--store`; nil: nothing.
   ///   - configuration: Reads the configuration, which may know how the store is reached.
   /// - Returns: Its path if it is on this machine, or else what it is in its store.
   static func find(

@@ -20,7 +20,7 @@ public struct VersionEdit: Sendable {
     positions = loaded.positions
   }
 
-  /// The text with another version of Kubernetes; nil where none is written as a plain value.
+  /// The text with another version of Kubernetes; nil if none is written as a plain value.
   public func text(kubernetes version: Version) -> [UInt8]? { replacing("spec.kubernetesVersion", by: "v\(version)") }
 
   /// The text with another version of etcd, which is added next to `kubernetesVersion` if there is none yet; nil if

@@ -45,9 +45,9 @@ extension ClusterAssessment {
     return look
   }
 
-  /// Tells of members that cannot read their data. Only the hosts of members that do not answer are asked.
+  /// Reports members that cannot read their data. Only the hosts of members that do not answer are asked.
   ///
-  /// - Parameter others: Hosts whose members are not told of.
+  /// - Parameter others: Hosts whose members are not reported.
   func damagedMembers(in survey: ClusterRun.SurveyResult, besides others: [String]) async -> [Finding] {
     let observation = survey.cluster(settings.spec)
     var silent = survey

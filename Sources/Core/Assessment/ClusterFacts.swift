@@ -3,7 +3,7 @@ struct ClusterFacts {
   let observation: ClusterObservation
   /// Every cluster id that was answered, sorted.
   let clusterIDs: [EtcdID]
-  /// The member list that most members answer (of equally many: the longest one); nil where none was answered.
+  /// The member list that most members report (in a tie, the longest); nil if no member answered.
   let list: [EtcdMember]?
   /// Whether the members that answered a list answered the same one.
   let listsAgree: Bool
@@ -77,7 +77,7 @@ struct ClusterFacts {
     return hashes.values.count { $0 == own } * 2 <= hashes.count
   }
 
-  /// The leaders that members which serve follow; empty where none of them said.
+  /// The leaders that the serving members follow; empty if none of them named one.
   func leaders(among members: [EtcdMember]) -> [EtcdID] {
     Set(members.compactMap { status(of: $0)?.leaderID }).sorted()
   }

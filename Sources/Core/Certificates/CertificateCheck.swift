@@ -120,7 +120,7 @@ public struct CheckedCertificate: Sendable, Codable, Hashable {
   public var path: String
   /// What it says; nil: it is missing or cannot be read.
   public var certificate: ParsedCertificate?
-  /// Whole days until its end, negative when that has passed; nil where ``certificate`` is.
+  /// Whole days until its end, negative when that has passed; nil if ``certificate`` is nil.
   public var daysLeft: Int64?
   /// What the member shows; nil: no listener shows this certificate.
   public var served: Served?

@@ -2,10 +2,12 @@
 extension PlanExecution {
   /// How long a gate may take to open on its own: an election, or a member that has just been restarted.
   private static let gatePatience = Duration.seconds(60)
-  /// How long a gate that was seen closed must stay open before a member is disturbed: who has just come back may go again.
+  /// How long a gate that was seen closed must stay open before a member is disturbed: a member that has just
+  /// come back may fail again.
   private static let gateSteadiness = Duration.seconds(5)
 
-  /// Asks the gate, and again where waiting alone may open it, until it is open, its time is up, or the user wants to stop.
+  /// Asks the gate, and asks again if waiting alone may open it, until it is open, its time is up,
+  /// or the user wants to stop.
   func gateOpens(
     for target: String, _ rule: GateRule, _ stage: Stage.ID
   ) async -> (verdict: GateVerdict, observation: ClusterObservation) {

@@ -261,7 +261,7 @@ struct PlanExecution: Sendable {
     }
   }
 
-  /// Members are brought up to date together only where none serves; some may have come back since the plan was made.
+  /// Members are brought up to date together only if none serves; some may have come back since the plan was made.
   private func servingAgain(_ stage: Stage) async -> RunFailure? {
     let all = await observe().members
     // Who answers that it is not healthy may be electing.

@@ -26,7 +26,7 @@ public struct HealthGate: Sendable, Codable, Hashable {
   ///
   /// Open if all of these are true:
   /// - the voters that serve, without the target, are a quorum of all voters. Exceptions: in a cluster of one or two
-  ///   voters, where that is impossible, the user accepts downtime and the other voter serves; before steps that
+  ///   voters, for which that is impossible, the user accepts downtime and the other voter serves; before steps that
   ///   clear an alarm, which keeps dead members from being replaced, the user accepts downtime and they are a quorum
   ///   together with the target;
   /// - every member that answered is in one cluster, and they list the same members;

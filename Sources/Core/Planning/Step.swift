@@ -22,7 +22,7 @@ public enum Step: Sendable, Codable, Hashable {
   /// by then.
   case runHere(OperatorCommand)
   /// Waits, on the host, until the member answers alone that it is healthy; `restarted`: and was restarted since
-  /// this stage began there. Where the service manager says by which command (``ServiceReply/instance``), it is another
+  /// this stage began there. If the service manager says by which command (``ServiceReply/instance``), it is another
   /// instance that answers then; else one whose process started since. One that is not restarted for a minute and a half
   /// counts as well, since a kubelet may find nothing to do, unless it is to be restarted `surely`.
   case awaitHealth(
@@ -66,7 +66,7 @@ public struct FileChange: Sendable, Codable, Hashable {
   public var seen: ObservedFile
   /// Whether its content must not be shown.
   public var isSecret: Bool
-  /// Of a private key that is there, the SHA-256 of its public key, lower-case hexadecimal; nil where none was read.
+  /// Of a private key that is there, the SHA-256 of its public key, lower-case hexadecimal; nil if none was read.
   public var seenKey: String?
   /// Why it is written.
   public var reasons: [String]

@@ -41,13 +41,14 @@ extension ClusterRun {
     await assessment.health(in: survey, observation, patience: patience)
   }
 
-  /// Tells of members that cannot read their data, as warnings before a plan that has changes: it would start them in vain.
+  /// Reports members that cannot read their data, as warnings before a plan that has changes: it
+  /// would start them in vain.
   ///
   /// Only the hosts of members that do not answer are asked.
   ///
   /// - Parameters:
   ///   - survey: What was seen.
-  ///   - plan: The plan. Members that get other data by it are not told of.
+  ///   - plan: The plan. Members that get other data by it are not reported.
   public func damagedMembers(in survey: SurveyResult, before plan: Plan) async -> [Finding] {
     guard plan.goal.operation.keepsData else { return [] }
     let others = plan.stages.filter { [.removing, .joining].contains($0.id) }.flatMap(\.hosts).map(\.host)

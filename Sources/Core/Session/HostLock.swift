@@ -5,9 +5,9 @@ import Glibc
 actor HostLock {
   /// Another run holds the lock.
   struct Held: Error {
-    /// Who it is, as he wrote himself down.
+    /// Who holds the lock, as recorded by the holder.
     var holder: String
-    /// Whether his run has ended, and a command that it started still runs on the host.
+    /// Whether the holder's run has ended, and a command that it started still runs on the host.
     var hasEnded = false
   }
 

@@ -94,7 +94,7 @@ enum ForbiddenProgram {
   /// What its author, or the user, can do about it.
   static let fix = "if it starts programs, its manifest must allow that: `mayStartPrograms: true`"
 
-  /// Whether a text may tell of it.
+  /// Whether a message may mention it.
   static func isBlamed(in text: String) -> Bool {
     let text = text.lowercased()
     return ["operation not permitted", "eperm", "cannot fork"].contains(where: text.contains)

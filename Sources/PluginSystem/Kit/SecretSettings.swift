@@ -8,7 +8,7 @@ extension PluginContext {
   ///   - name: The setting's name, `pin`; the file's is `pinFile`.
   ///   - settings: The settings.
   ///   - plugin: The plugin's name, for errors.
-  /// - Returns: The secret; nil where neither is set.
+  /// - Returns: The secret; nil if neither is set.
   /// - Throws: ``PluginError`` when both are set, or the file cannot be taken.
   public func secret(
     _ name: String, in settings: SettingsValue, of plugin: String

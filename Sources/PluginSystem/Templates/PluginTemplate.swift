@@ -165,7 +165,7 @@ public struct PluginTemplate: Sendable {
   private var manifest: File {
     let library = "library: \(name).so"
     let file = [.swift, .c].contains(language) ? library : "executable: \(product)"
-    // The example in Swift makes a CA where there is none.
+    // The example in Swift makes a CA if there is none.
     let special =
       ([.rust, .shell].contains(language) ? "mayStartPrograms: true\n" : "")
       + (language == .swift ? "" : "issuer: {needsAuthorityKey: true}\n")

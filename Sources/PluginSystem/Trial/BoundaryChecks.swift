@@ -3,7 +3,7 @@ internal import QuoratePluginHost
 internal import QuoratePluginMessages
 
 extension PluginTrial {
-  /// A question of the kind that nobody can answer without what stands in it, by its name.
+  /// A question of the kind that cannot be answered without its contents, by its name.
   var mainFunction: String {
     switch kind {
     case .certIssuer: wrapped == nil ? "issuer.issue" : "issuer.approve"

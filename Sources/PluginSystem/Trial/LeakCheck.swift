@@ -101,7 +101,7 @@ extension PluginTrial {
 struct ProcessUsage {
   /// Bytes of memory that are its own and present.
   let bytes: Int
-  /// Open descriptors; nil where only root may know.
+  /// Open descriptors; nil if only root may know.
   let files: Int?
 
   init?(process: Int32) {

@@ -121,7 +121,8 @@ public struct PluginTrial: Sendable {
     return isFine
   }
 
-  /// Asks an issuer for its CA, once; nil: it names one, or is no issuer. Each check has a process of its own: a PIN or a
+  /// Asks an issuer for its CA, once; nil: it names one, or is not an issuer. Each check has a
+  /// process of its own: a PIN or a
   /// password that is wrong would be given by each of them, and what takes it may lock itself.
   private func refusedAuthority() async -> TrialCheck? {
     guard kind == .certIssuer else { return nil }
@@ -231,7 +232,7 @@ public struct PluginTrial: Sendable {
         if own.isEmpty {
           prepared("give it the settings that it needs: -f with a configuration that names it")
         } else {
-          // A setting stands in a configuration.
+          // A setting is written in a configuration.
           failure?.setting == nil ? own : prepared(own)
         }
       return .failed("", [why + (failure?.setting.map { " (\($0))" } ?? "")], fix: fix)

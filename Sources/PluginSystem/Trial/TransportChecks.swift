@@ -4,7 +4,7 @@ internal import QuoratePluginMessages
 internal import QuorateTesting
 
 extension PluginTrial {
-  /// What is said of a transport's conduct on a host where there is none.
+  /// What is said of a transport's conduct on a host when there is no host.
   func withoutHost(_ title: String) -> TrialCheck {
     .skipped(
       title, "that needs a host",
@@ -83,7 +83,7 @@ extension PluginTrial {
       ?? .passed(title)
   }
 
-  /// Does something that a faulty plugin may keep from ever ending, also where a thread of it waits for the plugin:
+  /// Does something that a faulty plugin may keep from ever ending, even if a thread of it waits for the plugin:
   /// after the time it is left to itself, which the end of this program ends.
   ///
   /// - Returns: What was thrown; nil: nothing.

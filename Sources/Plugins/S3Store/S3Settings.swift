@@ -99,7 +99,7 @@ struct S3Settings: Sendable {
     // The URL is part of messages, so it must not contain a password.
     guard !host.isEmpty, !host.contains("@"), !rest.contains(where: { "?# ".contains($0) }) else {
       throw Self.refusal(
-        "the endpoint is not only a server", "write `https://HOST:PORT`; keys stand in ~/.aws/credentials", setting)
+        "the endpoint must name only a server", "write `https://HOST:PORT`; keys belong in ~/.aws/credentials", setting)
     }
     guard !isPlain || allowsPlainHTTP || Self.isThisMachine(host) else {
       throw Self.refusal(

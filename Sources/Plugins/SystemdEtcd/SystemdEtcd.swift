@@ -60,7 +60,7 @@ public struct SystemdEtcd: ServiceManager {
       timeoutSeconds: 120, summary: "take over member \(member.host.name) from \(OtherEtcd.unit)")
   }
 
-  /// The unit's links for the boot go, and systemd forgets it. The user stays: the data may be his.
+  /// The unit's links for the boot go, and systemd forgets it. The user stays: it may own the data.
   private static let retirement = [
     HostCommand(
       [

@@ -101,7 +101,7 @@ struct KubeletHost {
   /// nil: none whose socket is there.
   let runtime: ContainerRuntime?
   let hasRuntimeSocket: Bool
-  /// containerd's version; nil where another runtime is the kubelet's, or it does not say one.
+  /// containerd's version; nil if another runtime is the kubelet's, or it does not say one.
   let containerdVersion: Version?
   /// Whether there is a containerd that Quorate has not put there, running or not.
   let hasOtherContainerd: Bool

@@ -77,7 +77,7 @@ struct MemberPod {
   /// Moves the manifest ($1) to $2 and waits until neither etcd runs ($3, $4) nor any process is left in a static pod: a
   /// container that is just being started again by the kubelet has its sandbox still. This kubelet runs no other pod. A
   /// static pod's UID has 32 hexadecimal digits, that of an API server's pod has dashes too. Beside a kubelet that does not
-  /// run, a sandbox without etcd is nothing that comes back: the manifest is away when it starts. Where etcd does not end,
+  /// run, a sandbox without etcd is nothing that comes back: the manifest is away when it starts. If etcd does not end,
   /// the manifest goes back.
   private static let stopText =
     "lives() { \(etcdText) | grep -q . || grep -q -s \":/kubepods.*[^a-z0-9]pod[0-9a-f]\\{32\\}\" /proc/[0-9]*/cgroup; }; "

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""No fault: a service manager and a manifest writer in one, as a program: etcd's arguments stand in a file, and `etcd-runner`
+"""No fault: a service manager and a manifest writer in one, as a program: etcd's arguments are in a file, and `etcd-runner`
 on the host runs what stands there."""
 import json
 import os

@@ -62,7 +62,7 @@ struct ProtocolPage {
       "Reads a file. It is answered when all of it was written.")
     try add(
       .snapshotStoreDelete, DeleteQuestion(name: examples.storedFile.name), NoAnswer(),
-      "Removes a file. One that is gone already is no error.")
+      "Removes a file. It is not an error if the file is already gone.")
     questions += "## Transports\n\nLibraries only: a stream is answered with a file descriptor.\n\n"
     try add(.transportOpen, examples.openRequest, examples.opened, "Connects to a host.")
     try add(

@@ -54,7 +54,7 @@ static const char *skip_value(const char *at, const char *end) {
   return end;
 }
 
-/* The value behind a key of an object. */
+/* The value after a key of an object. */
 static text member(text object, const char *key) {
   const size_t length = strlen(key);
   const char *at = object.start ? object.start + 1 : object.end;

@@ -3,7 +3,7 @@
 ca.key), by the module `cryptography` (Debian: python3-cryptography).
 
 Each line of standard input is a call, each line of standard output the answer to one; docs/plugin-protocol.md says what
-stands in them. From top to bottom: signing, the questions of an issuer, and the lines. Yours will differ in the middle.
+is in them. From top to bottom: signing, the questions of an issuer, and the lines. Yours will differ in the middle.
 """
 import base64
 import datetime

@@ -4,7 +4,7 @@ which starts etcd itself (`process`, `systemd-etcd`), with an etcd at a path of 
 questions get equal answers: one that varies would restart members.
 
 Each line of standard input is a call, each line of standard output the answer to one; docs/plugin-protocol.md says what
-stands in them. From top to bottom: the questions of a manifest writer, and the lines. Yours will differ above these.
+is in them. From top to bottom: the questions of a manifest writer, and the lines. Yours will differ above these.
 """
 import json
 import os

@@ -4,7 +4,7 @@ nothing: it says which commands do it, and Quorate runs them when their turn has
 that ended, but the next `quorate apply`.
 
 Each line of standard input is a call, each line of standard output the answer to one; docs/plugin-protocol.md says what
-stands in them. From top to bottom: what runs on a host, what a host answered, the questions of a service manager, and
+is in them. From top to bottom: what runs on a host, what a host answered, the questions of a service manager, and
 the lines. Yours will differ above these.
 """
 import base64
@@ -15,7 +15,7 @@ import sys
 # ---- What runs on a host ----
 
 # $1 is what to do, $2 the member's name, $3 its pid file, $4 its log, $5 the file that describes it. All of it is safe
-# to repeat. A number alone is no process: another may have it since, so its arguments are looked at.
+# to repeat. A pid alone may have been reused by another process, so its arguments are looked at.
 SCRIPT = r"""
 PATH=$PATH:/usr/sbin:/sbin; action=$1 name=$2 file=$3 log=$4 unit=$5; shift 5;
 runs() { read -r pid <"$file" && grep -qzxFe "--name=$name" "/proc/$pid/cmdline"; } 2>/dev/null;
@@ -48,7 +48,7 @@ def command(action, member):
 
 
 def lines(content):
-    """The lines of what a file holds or a command wrote: it stands in base 64 where it is no UTF-8."""
+    """The lines of what a file holds or a command wrote: it is in base 64 if it is not UTF-8."""
     text = content["text"] if "text" in content else base64.b64decode(content["base64"]).decode(errors="replace")
     return [line for line in text.split("\n") if line]
 
@@ -69,7 +69,7 @@ def described(answers, path):
 
 
 def flags(arguments):
-    """What etcd reads only when it has no data is no difference for a member that runs."""
+    """Arguments that etcd reads only when it has no data do not count for a running member."""
     return {argument for argument in arguments if not argument.startswith("--initial-cluster")}
 
 

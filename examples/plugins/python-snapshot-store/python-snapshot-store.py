@@ -3,7 +3,7 @@
 what it is asked for, and what it promises, is the same.
 
 Each line of standard input is a call, each line of standard output the answer to one; docs/plugin-protocol.md says what
-stands in them. What is in a file comes and goes through descriptors, so that it is never in memory whole. From top to
+is in them. What is in a file comes and goes through descriptors, so that it is never in memory whole. From top to
 bottom: the store, the questions, the descriptors, and the lines. Yours will differ above the descriptors.
 """
 import concurrent.futures
@@ -44,7 +44,7 @@ def stored(name, size):
 
 
 def is_being_written(name):
-    """Whoever writes a file has locked it."""
+    """A file is locked while it is being written."""
     with open(path(name), "rb") as file:
         try:
             fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
@@ -130,7 +130,7 @@ def get(message, call):
 
 
 def delete(message, _call):
-    # What is gone already is no error.
+    # It is not an error if the file is already gone.
     with contextlib.suppress(FileNotFoundError):
         os.unlink(path(message["name"]))
     return {}
@@ -163,7 +163,7 @@ class Call:
         self.is_cancelled = threading.Event()
 
     def wait(self, descriptor, events):
-        """Until it is ready, or the call is cancelled. Whoever is at the other end of a pipe may be slow."""
+        """Until it is ready, or the call is cancelled. The other end of a pipe may be slow."""
         ready = select.poll()
         ready.register(descriptor, events)
         while not self.is_cancelled.is_set():

@@ -288,7 +288,7 @@ enum Json {
 }
 
 impl Json {
-    /// What stands at a key; `Null` where nothing does.
+    /// The value at a key; `Null` if there is none.
     fn get(&self, key: &str) -> &Json {
         match self {
             Json::Object(entries) => entries
@@ -327,7 +327,7 @@ impl Json {
         }
     }
 
-    /// Reads a line; nothing where it is no JSON.
+    /// Reads a line; nothing if it is not JSON.
     fn read(line: &str) -> Option<Json> {
         let mut rest = line.trim_end();
         let value = Json::value(&mut rest)?;
@@ -381,7 +381,7 @@ impl Json {
         digits.parse().ok().map(Json::Number)
     }
 
-    /// The rest of a text, from behind its first quote.
+    /// The rest of a text, after its first quote.
     fn string(rest: &mut &str) -> Option<String> {
         let mut text = String::new();
         let mut units = Vec::new();

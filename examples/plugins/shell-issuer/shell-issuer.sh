@@ -72,7 +72,7 @@ sign() {
 ok() { printf '{"reply":%s,"message":{"version":1%s}}\n' "$call" "$1" >&3; }
 # fail WHY: the words have no quotes, backslashes or line breaks.
 fail() { printf '{"reply":%s,"status":"failed","message":{"version":1,"why":"%s"}}\n' "$call" "$1" >&3; }
-# ask FILTER: a part of the line; nothing where it is missing.
+# ask FILTER: a part of the line; nothing if it is missing.
 ask() { printf '%s\n' "$line" | jq -r "$1" 2>/dev/null; }
 # Whether the message is of the version that is known here.
 is_known() { [ "$(ask .message.version)" = 1 ] || { fail "the question is of another version of messages" && false; }; }

@@ -10,7 +10,7 @@ struct SwiftServiceManager: ServiceManager {
   }
 
   /// What runs on the host: $1 is what to do, $2 the member's name, $3 its pid file, $4 its log, $5 the file that
-  /// describes it. One line, as an argument must be. A number alone is no process: another may have it since, so its
+  /// describes it. One line, as an argument must be. A pid alone may have been reused by another process, so its
   /// arguments are looked at.
   private static let script = #"""
     PATH=$PATH:/usr/sbin:/sbin; action=$1 name=$2 file=$3 log=$4 unit=$5; shift 5; \#

@@ -42,7 +42,7 @@ final class BlockingWork: Sendable {
   /// Moves bytes from one descriptor to another in pieces, so that a file of any size needs little memory.
   ///
   /// - Parameter count: The most that are moved.
-  /// - Returns: How many were; fewer only where the source ended.
+  /// - Returns: How many were; fewer only if the source ended.
   func copy(from source: Int32, to target: Int32, count: Int64 = .max) throws(SnapshotStoreError) -> Int64 {
     let (input, output) = (DescriptorIO(source), DescriptorIO(target))
     let buffer = UnsafeMutableRawBufferPointer.allocate(byteCount: 256 << 10, alignment: 16)

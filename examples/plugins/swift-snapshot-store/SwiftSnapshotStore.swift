@@ -65,7 +65,7 @@ struct SwiftSnapshotStore: SnapshotStore {
 
   func delete(_ name: String) async throws(SnapshotStoreError) {
     try await BlockingWork.perform("cannot delete \(folder)/\(name)") { work throws(SnapshotStoreError) in
-      // What is gone already is no error.
+      // It is not an error if the file is already gone.
       guard unlink("\(folder)/\(name)") == 0 || errno == ENOENT else { throw work.systemError }
     }
   }

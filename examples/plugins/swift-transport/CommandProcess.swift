@@ -50,7 +50,7 @@ final class CommandProcess {
     }
   }
 
-  /// Moves what can be moved now; where that is nothing, waits a little.
+  /// Moves what can be moved now; if nothing can, waits a little.
   private func exchange(_ pipes: inout Pipes) {
     var waited: [pollfd] = []
     for pipe in [pipes.errors, pipes.output] where pipe >= 0 {

@@ -23,7 +23,7 @@ final class SwiftTransport: Transport {
     }
   }
 
-  /// Connects to what this machine reaches. Where hosts have a network of their own, this has to go through them too.
+  /// Connects to what this machine reaches. If hosts have a network of their own, this has to go through them too.
   func stream(to target: StreamTarget, on connection: ConnectionHandle) async throws(TransportError) -> Int32 {
     try await calls.perform(on: connection, timeoutSeconds: 30) { host, call in
       guard case .tcp(let address, let port) = target else {

@@ -4,7 +4,7 @@ docs/issuers/your-own-ca.md says how the server is set up. Signing requests are 
 python3-cryptography).
 
 Each line of standard input is a call, each line of standard output the answer to one; docs/plugin-protocol.md says what
-stands in them. For another server, the first part is what changes.
+is in them. For another server, the first part is what changes.
 """
 import base64
 import datetime

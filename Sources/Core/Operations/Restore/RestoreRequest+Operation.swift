@@ -23,7 +23,7 @@ extension RestoreRequest: Operation {
     traits.installsPrograms = true
     traits.losesData = true
     traits.isSettled = false
-    // Things that still work are no reason against a restore: the CA's key may be lost with its host.
+    // Things that still work do not rule out a restore: the CA's key may be lost with its host.
     traits.renewalWindowSeconds = 0
     return traits
   }

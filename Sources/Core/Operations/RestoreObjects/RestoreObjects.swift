@@ -13,7 +13,7 @@ struct RestoreObjects: Operation {
   var leftOut: [SelectedObjects.Reason: [String]]
   /// What the cluster has at these keys; nil: it was not asked yet.
   var present: PresentKeys?
-  /// Whether it was carried out. What exists then was put back, or told of before.
+  /// Whether it was carried out. What exists then was put back, or reported earlier.
   var isDone = false
 
   static let goal = Goal.named("restore-objects")

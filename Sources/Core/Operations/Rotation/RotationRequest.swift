@@ -14,7 +14,7 @@ public struct RotationRequest: Sendable, Codable, Hashable {
   public var undoes: Bool
   /// The last phase that is carried out; nil: all of them.
   public var until: Phase?
-  /// Whether a rotation is begun where none is under way.
+  /// Whether a rotation is begun if none is under way.
   public var begins: Bool
 
   /// Makes a request.

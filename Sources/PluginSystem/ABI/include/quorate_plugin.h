@@ -32,14 +32,14 @@
  * in a signal handler, and not after a fork.
  *
  * MEMORY
- * Whoever passes bytes, a text, a table or a descriptor keeps it. What the host passes to create or to cancel is valid
+ * The sender still owns the bytes, text, table or descriptor sent. What the host passes to create or to cancel is valid
  * until that function returns (but the host table: until destroy returned). What it passes to call is valid until that
  * call is answered AND the function has returned, whichever is later. What a plugin passes to reply, log or progress
  * must be valid until that function returns: the host copies it. No memory is ever freed by the other side. What the
  * entry function returns is valid until the process ends; a library is never unloaded.
  *
  * MESSAGES
- * A message is a JSON object in UTF-8, in which "version" is 1. Whoever reads one ignores keys that it does not know; a
+ * A message is a JSON object in UTF-8, in which "version" is 1. A reader ignores keys that it does not know; a
  * plugin answers QUORATE_STATUS_FAILED to a version that it does not know. The host writes no blanks or line ends
  * between values, and keys in alphabetical order; a plugin may write as it likes. Moments are whole seconds since
  * 1970-01-01T00:00:00Z; certificates and requests are PEM; ALGORITHM is one of "ECDSA-P256", "ECDSA-P384", "RSA-2048",
@@ -73,7 +73,7 @@
  *              "refused":{"why":"a sentence without a full stop", "retryable":false}}]}
  *
  *             What is pending is asked for again in a later run, never in the same one: the same csr with the token, a
- *             text of at most 8192 bytes without secrets. "awaiting" stands behind that word: a few words, a path.
+ *             text of at most 8192 bytes without secrets. "awaiting" is shown after that word: a few words, a path.
  *             "retryable": the same request may be sent again, after one and after five seconds.
  *
  * "issuer.approve": asked instead of both by the host if the plugin's manifest has "wraps": may the bundled issuer that it

@@ -237,7 +237,7 @@ int quorate_forbid_processes(int may_exec) {
       REFUSE(__NR_fork, EPERM),
       REFUSE(__NR_vfork, EPERM),
 #endif
-      // One that is no system call's number, where exec is allowed.
+      // A number that no system call has, if exec is allowed.
       REFUSE(may_exec ? NO_CALL : __NR_execve, EPERM),
       REFUSE(may_exec ? NO_CALL : __NR_execveat, EPERM),
       // Its flags are in memory, which a filter cannot read. glibc falls back to clone for a thread.

@@ -64,8 +64,8 @@ final class SecretQuestions: Sendable {
   /// Asks; the plugin's deadlines are paused while it waits for a secret that it asks for the first time. A known one
   /// is there at once, and could otherwise extend them forever.
   ///
-  /// Only who reaches hosts is given what logs in there: sudo's password and the passphrases of keys. A login of its own any
-  /// plugin may ask for.
+  /// Only plugins that reach hosts get the secrets for them: sudo's password and the passphrases of keys. Any plugin
+  /// may ask for a login of its own.
   func secret(purpose: String, subject: String) async -> SecretBytes? {
     guard let source, let purpose = SecretRequest.Purpose(rawValue: purpose),
       kind == .transport || purpose == .loginPassword

@@ -10,7 +10,7 @@ final class FrameSocket: Sendable {
   enum Ending: Error, Sendable, Hashable {
     /// The other side closed it, or ended.
     case closed
-    /// What came is no frame.
+    /// The bytes received are not a frame.
     case garbage(String)
     /// The frame of this call came without all of its descriptors: this process may have no more. The next one can be read.
     case noDescriptors(call: UInt64)
@@ -26,7 +26,8 @@ final class FrameSocket: Sendable {
     var isBeingSent = false
   }
 
-  /// - Parameter peerEnd: Can be read from when the process at the other end has ended, also where what it started keeps the
+  /// - Parameter peerEnd: Can be read from when the process at the other end has ended, even if
+  ///   what it started keeps the
   ///   socket open; nil: the socket alone says it.
   init(_ descriptor: OwnedDescriptor, peerEnd: OwnedDescriptor? = nil) {
     self.descriptor = descriptor

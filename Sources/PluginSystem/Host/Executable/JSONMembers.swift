@@ -77,7 +77,7 @@ struct JSONMembers {
     return place
   }
 
-  /// Behind a text that begins at a quotation mark.
+  /// The position after a string that begins at a quotation mark.
   private func skipString(_ start: Int) -> Int? {
     var place = start + 1
     while let byte = byte(place) {
@@ -87,7 +87,7 @@ struct JSONMembers {
     return nil
   }
 
-  /// Behind a value; brackets are counted, so that their depth costs no stack.
+  /// The position after a value; brackets are counted, so that their depth costs no stack.
   private func skipValue(_ start: Int) -> Int? {
     var place = start
     var depth = 0

@@ -21,21 +21,21 @@ public struct Failure: MessageValue, Error, Hashable {
   public var why: String
   /// What the user can do about it.
   public var fix: String
-  /// The setting at fault, as a path below `with:`; nil where it is none.
+  /// The setting at fault, as a path below `with:`; nil if no setting is at fault.
   public var setting: String?
   /// Of a transport or a snapshot store: what kind of failure it is, by name.
   public var code: String?
   /// Of a snapshot store: what failed; nil: it does not say.
   public var what: String?
 
-  /// The failure that an error tells of.
+  /// The failure that an error describes.
   public init(_ error: TransportError) {
     why = error.why
     fix = error.fix
     code = error.code.rawValue
   }
 
-  /// The failure that an error tells of.
+  /// The failure that an error describes.
   public init(_ error: SnapshotStoreError) {
     what = error.what
     why = error.why
@@ -43,7 +43,7 @@ public struct Failure: MessageValue, Error, Hashable {
     code = error.code.rawValue
   }
 
-  /// The failure that an error tells of.
+  /// The failure that an error describes.
   public init(_ error: PluginError) {
     why = error.why
     fix = error.fix

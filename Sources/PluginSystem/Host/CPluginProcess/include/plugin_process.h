@@ -34,7 +34,7 @@ int quorate_process_end(pid_t id);
 // In a child: it and its group are killed when its parent is gone, unless it leads none. 0, or an errno.
 int quorate_end_group_with_parent(void);
 
-// In a child that becomes another program: it is killed when its parent is gone. 0, or an errno; ESRCH where it is gone
+// In a child that becomes another program: it is killed when its parent is gone. 0, or an errno; ESRCH if it is gone
 // already.
 int quorate_end_with_parent(pid_t parent);
 

@@ -12,7 +12,7 @@ public struct PreparedBody: Codable, Sendable {
   /// an error.
   public var findings: [FindingBody]
 
-  /// Nil where the Kubernetes version is not known.
+  /// Nil if the Kubernetes version is not known.
   init?(_ answered: AnsweredMember) {
     let member = answered.member
     guard let release = KubernetesRelease(member.kubernetesVersion) else { return nil }

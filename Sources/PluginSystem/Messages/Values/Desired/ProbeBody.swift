@@ -108,7 +108,7 @@ public struct ProbeBody: Codable, Sendable {
       key: try HostValue.path(etcd.key), authority: try HostValue.path(etcd.authority))
   }
 
-  /// More than a host may be asked to send is no limit.
+  /// A limit above what a host may be asked to send is not valid.
   private static func limit(_ file: FileQuestion) throws(MessageFault) -> Int {
     guard (0...16 << 20).contains(file.limit) else {
       throw MessageFault("the limit \(file.limit) of \(file.path) is not in 0...16777216")

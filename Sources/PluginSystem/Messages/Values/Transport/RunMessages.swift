@@ -34,7 +34,7 @@ public struct RunQuestion: MessageValue {
 
   /// A part of an input.
   public enum Part: Sendable {
-    /// Bytes that are no secret.
+    /// Bytes that are not secret.
     case bytes([UInt8])
     /// Bytes that are one.
     case secret(SecretBytes)
