@@ -103,7 +103,7 @@ private struct PipelineText {
     }
   }
 
-  /// A text in quotes; what would be read as a reference is written as one is that is none.
+  /// A text in quotes; anything that would be read as a reference is escaped.
   private static func quoted(_ text: String) -> String {
     JSONLine.Value.string(text.replacing("${", with: "$${")).line
   }

@@ -51,7 +51,7 @@ struct PlanApplication {
   ///     options.
   ///   - snapshot: What a restore restores.
   ///   - objects: The same, when single objects are restored.
-  ///   - confirmed: The cluster's name, where the user gave it to confirm that data is lost.
+  ///   - confirmed: The cluster's name, if the user gave it to confirm that data is lost.
   ///   - continuation: The command that goes on after an interruption; nil: the same.
   ///   - otherHosts: Hosts that the configuration has no more.
   ///   - change: What becomes of the configuration's file once the plan is carried out.

@@ -32,7 +32,7 @@ struct SnapshotPlace {
       named, configured: spec.snapshotStore, baseFolder: loaded?.baseFolder, pluginsOf: (spec, loaded))
   }
 
-  /// Likewise, where there may be no configuration.
+  /// Likewise, if there may be no configuration.
   ///
   /// - Parameters:
   ///   - configured: The configuration's store, whose settings hold for another address of the same kind too.

@@ -12,7 +12,7 @@ struct HostDraft {
   var ports: MemberPorts
   /// Whether every port that is written could be read.
   var portsAreKnown: Bool
-  /// The host, where all of it could be read.
+  /// The host, if all of it could be read.
   var spec: HostSpec?
 
   /// Its path in the configuration.

@@ -123,7 +123,7 @@ struct SpecAssembly {
     }
     guard let manager = descriptor(.serviceManager), let writer = descriptor(.manifestWriter), !manager.fits(writer)
     else { return }
-    // The one that the user wrote; where both are written, the one that is easier to change.
+    // The one that the user wrote; if both are written, the one that is easier to change.
     let isWriterWritten = positions["spec.manifestWriter"] != nil
     let fitting = PluginCombination.fitting(among: schema.plugins).map(\.description)
     findings.error(

@@ -24,7 +24,7 @@ enum SchemaPhrase {
     }
   }
 
-  /// `a whole number from 1 to 9`; a limit that every number keeps is none.
+  /// `a whole number from 1 to 9`; a limit that every number meets is left out.
   static func number(_ minimum: Int, _ maximum: Int) -> String {
     switch (minimum, maximum) {
     case (.min, .max): "a whole number"

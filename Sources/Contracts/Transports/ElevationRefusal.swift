@@ -35,7 +35,7 @@ struct ElevationRefusal: Sendable {
       fix: "log in as \(who) by hand and try: sudo true")
   }
 
-  /// What sudo is known to say; nil: it is none of that.
+  /// What sudo is known to say; nil: it is something else.
   private func sudoError(host: String, user: String?) -> TransportError? {
     let who = user ?? "the login user"
     if isLocked { return locked(host: host, user: user) }

@@ -38,7 +38,7 @@ public struct MemberUnit: Sendable, Hashable {
       + arguments.map { "argument=\($0)" }).joined(separator: "\n") + "\n"
   }
 
-  /// Reads a file; nil when it is none of format 1, or says something twice.
+  /// Reads a file; nil if it is not in format 1, or says something twice.
   public init?(text: String) {
     var single: [String: String] = [:]
     var arguments: [String] = []

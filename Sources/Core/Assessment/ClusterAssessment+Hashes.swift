@@ -1,5 +1,5 @@
 extension ClusterAssessment {
-  /// Asks every member for its hash up to one revision that all of them have, where those that are known say nothing.
+  /// Asks every member for its hash up to one revision that all of them have, if those that are known say nothing.
   func aligningHashes(of observation: ClusterObservation) async -> ClusterObservation {
     let answering = observation.members.filter { $0.status != nil }
     // Those of different versions say nothing at any revision (etcd#18274).

@@ -15,7 +15,7 @@ extension ClusterAssessment {
   /// that says that it will not come up is not waited for, and its host is asked why.
   ///
   /// - Parameters:
-  ///   - observation: The members among it, where more is known of them than the survey saw; nil: they are taken from it.
+  ///   - observation: The members among it, if more is known of them than the survey saw; nil: they are taken from it.
   ///   - patience: How long members are waited for at most.
   func health(
     in survey: ClusterRun.SurveyResult, _ observation: ClusterObservation?, patience: Duration

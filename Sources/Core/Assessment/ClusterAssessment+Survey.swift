@@ -10,7 +10,7 @@ extension ClusterRun {
     public var versionFindings: [Finding] = []
     /// What was asked from this side because the host itself could not ask.
     var askedFromHere: [String: MemberObservation] = [:]
-    /// Hashes that can be compared, by host, where those of the survey could not be.
+    /// Hashes that can be compared, by host, if those of the survey could not be.
     var hashes: [String: EtcdHash] = [:]
 
     /// The members of a founded cluster that have lost their data.

@@ -57,7 +57,7 @@ public struct ClusterHealth: Sendable, Codable, Hashable {
       }
   }
 
-  /// What to try, in this order, where too few members serve.
+  /// What to try, in this order, if too few members serve.
   private static func waysBack(_ facts: ClusterFacts, _ trouble: [String: MemberTrouble]) -> String {
     canBeRebuilt(facts, trouble)
       ? "quorate apply starts members that are down; quorate certs check says whether certificates have expired; if "
@@ -276,7 +276,7 @@ extension ClusterHealth {
 }
 
 extension [Finding] {
-  /// Without a service manager's warnings that members do not stay up, where others say why.
+  /// Without a service manager's warnings that members do not stay up, if others say why.
   public func besidesFailing(on others: [Finding]) -> [Finding] {
     let known = Set(others.filter { !$0.why.isEmpty }.compactMap(\.host))
     return filter { finding in finding.subject != .member(.failing) || !(finding.host.map(known.contains) ?? false) }

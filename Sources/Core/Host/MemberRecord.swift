@@ -43,7 +43,7 @@ public struct MemberRecord: Sendable, Codable, Hashable {
   /// Whether the cluster was founded when this was written.
   public var isFounded: Bool { clusterID != nil }
 
-  /// Reads a record; nil when the bytes are none.
+  /// Reads a record; nil if the bytes are not one.
   public init?(json: [UInt8]) {
     guard json.count <= 16_384, let record = try? JSONDecoder().decode(MemberRecord.self, from: Data(json)) else {
       return nil

@@ -41,7 +41,7 @@ public struct PendingRequest: Sendable, Codable, Hashable {
   /// What is awaited, for people: `awaits infra0-server.crt in /srv/requests`.
   public var text: String { chain.isEmpty ? "awaits \(awaiting)" : "issued, not in place yet" }
 
-  /// Reads what ``json`` writes; nil when the bytes are none.
+  /// Reads what ``json`` writes; nil if the bytes are not one.
   public init?(json: [UInt8]) {
     guard json.count <= 65_536, let file = try? JSONDecoder().decode(File.self, from: Data(json)), file.format == 1,
       let csr = Base64.decode(file.csr.utf8)

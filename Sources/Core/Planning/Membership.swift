@@ -54,7 +54,7 @@ struct Membership: Sendable {
   /// The size of the leader's database, in bytes.
   let databaseSize: Int64
 
-  /// The hosts of members that are taken out, as far as they are none of these.
+  /// The hosts of members that are taken out, unless they are among these.
   func strangers(besides hosts: [HostSpec]) -> [HostSpec] {
     (removing + leaving).map(\.host).filter { host in !hosts.contains { $0.name == host.name } }
   }

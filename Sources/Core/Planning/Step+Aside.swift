@@ -1,7 +1,6 @@
 extension Step {
   /// Moves $1/member to $1/$2, or to that name with a number if it is taken: a run that fails
-  /// puts aside what it had put in
-  /// place, too.
+  /// puts aside what it had put in place, too.
   private static let asideText =
     #"[ -e "$1/member" ] || exit 0; n=$2; i=1; while [ -e "$1/$n" ]; do i=$((i + 1)); n=$2-$i; done; "#
     + #"mv -T -- "$1/member" "$1/$n""#

@@ -18,8 +18,8 @@ public enum Step: Sendable, Codable, Hashable {
   case execute(HostCommand)
   /// Runs a command of the user's own; its output is kept.
   case run(HostCommand)
-  /// Runs a command of the user's own on the operator's machine; its output is kept. What stands before it on the host is done
-  /// by then.
+  /// Runs a command of the user's own on the operator's machine; its output is kept. What comes
+  /// before it on the host is done by then.
   case runHere(OperatorCommand)
   /// Waits, on the host, until the member answers alone that it is healthy; `restarted`: and was restarted since
   /// this stage began there. If the service manager says by which command (``ServiceReply/instance``), it is another
@@ -33,7 +33,8 @@ public enum Step: Sendable, Codable, Hashable {
   /// Waits until a listener of the member names, in its handshake, the CAs of a file as those that it takes certificates
   /// from: Go's TLS servers send the names of the CAs that they read when they started.
   case awaitTrust(endpoint: NetworkEndpoint, authorities: String)
-  /// A call to etcd from the operator's side. What stands before it on the host is done by then, in a program of its own.
+  /// A call to etcd from the operator's side. What comes before it on the host is done by
+  /// then, in a program of its own.
   case etcd(EtcdChange)
   /// Brings the snapshot that is restored onto the host.
   case receive(SnapshotUpload)

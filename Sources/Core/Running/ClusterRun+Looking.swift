@@ -17,7 +17,7 @@ extension ClusterRun {
     await assessment.ask(members)
   }
 
-  /// Asks every member for its hash up to one revision that all of them have, by gRPC from this side, where those that are
+  /// Asks every member for its hash up to one revision that all of them have, by gRPC from this side, if those that are
   /// known say nothing: their newest revisions differ, or etcd is too old to give one to the host.
   ///
   /// - Parameter observation: What a survey with `comparingHashes` saw; it has already asked, if that helps.
@@ -33,7 +33,7 @@ extension ClusterRun {
   ///
   /// - Parameters:
   ///   - survey: What was seen.
-  ///   - observation: The members among it, where more is known of them than the survey saw; nil: they are taken from it.
+  ///   - observation: The members among it, if more is known of them than the survey saw; nil: they are taken from it.
   ///   - patience: How long members are waited for at most.
   public func health(
     in survey: SurveyResult, _ observation: ClusterObservation? = nil, patience: Duration = .zero

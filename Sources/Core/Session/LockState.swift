@@ -1,5 +1,5 @@
-/// What a host says of its lock: who wrote himself down as its holder, which processes have it, and when they last heard of
-/// him.
+/// What a host says of its lock: who is recorded as its holder, which processes have it, and when they last heard from
+/// the holder.
 public struct LockState: Sendable, Codable, Hashable {
   /// A process on the host that has the lock, or works under it.
   public struct Process: Sendable, Codable, Hashable {

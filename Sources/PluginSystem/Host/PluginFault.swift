@@ -105,9 +105,9 @@ enum ForbiddenProgram {
 public struct FieldMismatch: Sendable, Codable, Hashable {
   /// Its name in quorate_plugin.h.
   public var field: String
-  /// What must stand there.
+  /// What must be there.
   public var expected: String
-  /// What stands there.
+  /// What is there.
   public var found: String
 
   /// Makes a value.

@@ -23,7 +23,7 @@ extension PluginTrial {
     return check
   }
 
-  /// The suite, where the issuer makes or has a CA.
+  /// The suite, if the issuer makes or has a CA.
   @Sendable private func issuerWithoutAuthority() async -> TrialCheck {
     let remote = remote
     let issuer = asIssuer(remote)

@@ -38,7 +38,7 @@ public struct PluginTrial: Sendable {
   /// - Parameters:
   ///   - name: The plugin's name.
   ///   - kind: What it is tried as.
-  ///   - settings: What stands under `with:`.
+  ///   - settings: What is under `with:`.
   ///   - baseFolder: Where relative paths in it start from.
   ///   - deadline: How long it may take for one answer.
   ///   - toolkit: Makes keys and requests, and checks certificates.

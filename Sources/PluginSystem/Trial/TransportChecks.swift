@@ -26,7 +26,7 @@ extension PluginTrial {
     }
   }
 
-  /// Streams to this machine, where the host reaches it.
+  /// Streams to this machine, if the host reaches it.
   @Sendable func transportStreams() async -> TrialCheck {
     let title = "its streams carry bytes to what the host reaches"
     return await suite(title, TransportConformance.checks.filter(\.opensStream)) { [host] error in

@@ -14,7 +14,7 @@ public enum WrappedPlugin: Sendable {
   ///
   /// - Parameters:
   ///   - registration: The bundled plugin.
-  ///   - settings: What stands under `with:`, of which it has its own part.
+  ///   - settings: What is under `with:`, of which it has its own part.
   ///   - context: What every plugin is given.
   /// - Throws: ``PluginError`` when it refuses its settings.
   public init?(

@@ -42,7 +42,7 @@ struct KubeletHost {
     "f=\(containerdFile); if grep -qs SystemdCgroup $f && grep -q '^ *sandbox' $f && ! grep -q '^ *imports' $f; "
     + "then exit 1; fi; exec containerd config dump"
 
-  /// CRI-O's sandbox image, where CRI-O is there.
+  /// CRI-O's sandbox image, if CRI-O is there.
   private static let crioText = "[ -S /run/crio/crio.sock ] || exit 1; crio config 2>/dev/null | grep pause_image"
 
   /// The kubeadm files that say that a host is, or is becoming, a node.

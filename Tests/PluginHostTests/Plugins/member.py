@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """No fault: a service manager and a manifest writer in one, as a program: etcd's arguments are in a file, and `etcd-runner`
-on the host runs what stands there."""
+on the host runs what is in it."""
 import json
 import os
 import sys

@@ -22,7 +22,7 @@
 #include "quorate_plugin.h"
 
 /* ---- Reading JSON: the host's messages are well formed and have no blanks between values, so a value is found by
- * walking over what stands before it. ---- */
+ * walking over what comes before it. ---- */
 
 typedef struct text {
   const char *start, *end; /* a part of the message; start NULL: nothing */

@@ -7,7 +7,7 @@ import json
 import os
 import sys
 
-# What stands under `with:` in the configuration.
+# What is under `with:` in the configuration.
 settings = {}
 
 

@@ -22,7 +22,7 @@ class Refusal(Exception):
 
 # ---- The questions: each is given the message, and returns the answer ----
 
-# What stands under `with:` in the configuration.
+# What is under `with:` in the configuration.
 settings = {}
 
 

@@ -7,7 +7,7 @@ import json
 import os
 import sys
 
-# What stands under `with:` in the configuration, with the defaults of the manifest.
+# What is under `with:` in the configuration, with the defaults of the manifest.
 settings = {}
 
 

@@ -1,7 +1,7 @@
 internal import QuoratePluginKit
 
 /// Reaches hosts by a program that runs a command there and passes on its input, its outputs and its status. What
-/// stands before `sh` is a setting, with `{host}` for where the configuration says that the host is: `[docker, exec,
+/// comes before `sh` is a setting, with `{host}` for where the configuration says that the host is: `[docker, exec,
 /// -i, "{host}"]`, `[kubectl, exec, -i, "{host}", --]`. Without it the commands run on this machine.
 ///
 /// Every command is a process of its own; there is no connection behind a connection.

@@ -25,7 +25,7 @@ from cryptography.exceptions import InvalidSignature
 from cryptography.hazmat.primitives.serialization import Encoding
 from cryptography.x509.oid import ExtensionOID, NameOID
 
-# What stands under `with:` in the configuration, and `opener`, which asks the server.
+# What is under `with:` in the configuration, and `opener`, which asks the server.
 settings = {}
 
 

@@ -2,7 +2,7 @@
 struct MembershipStages {
   let input: PlanInput
 
-  /// What to try where too few members serve for one to be taken out or added.
+  /// What to try if too few members serve for one to be taken out or added.
   static let lostQuorumFix =
     "start the other members (quorate apply does that, quorate health says why one does not start); if their data is "
     + "damaged or gone too, restore the cluster from a snapshot or from one member: quorate restore --help"

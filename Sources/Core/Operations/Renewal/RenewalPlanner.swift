@@ -173,7 +173,7 @@ struct RenewalPlanner {
 }
 
 extension RenewalPlanner {
-  /// Writes down for which time the host's pairs are issued, where all of them are.
+  /// Writes down for which time the host's pairs are issued, if all of them are.
   private func recordValidity(_ host: HostInput, into part: inout HostDifference) {
     let path = host.host.layout.memberRecord
     guard part.orders.count == host.pairs.count, var record = host.observed.record(host.host.layout),

@@ -63,7 +63,7 @@ public struct RestoreRecord: Sendable, Codable, Hashable {
   /// different restore.
   var options: String { bumpRevision.map { " --bump-revision \($0)" } ?? "" }
 
-  /// Reads a record; nil when the bytes are none.
+  /// Reads a record; nil if the bytes are not one.
   init?(json: [UInt8]) {
     guard json.count <= 65_536, let record = try? JSONDecoder().decode(Self.self, from: Data(json)),
       record.id.utf8.count == 8, record.id.allSatisfy(\.isHexDigit)

@@ -3,8 +3,8 @@ internal import FoundationEssentials
 /// What an object's value in etcd says of its life.
 struct StoredMetadata: Sendable, Hashable {
   /// Whether it has owners. A controller made it, makes it again if it is needed, and Kubernetes
-  /// deletes it once no owner is
-  /// left (kubernetes `pkg/controller/garbagecollector/garbagecollector.go`, `attemptToDeleteItem`).
+  /// deletes it once no owner is left (kubernetes `pkg/controller/garbagecollector/garbagecollector.go`,
+  /// `attemptToDeleteItem`).
   var isOwned = false
   /// Whether its deletion had begun, which cannot be taken back.
   var isBeingDeleted = false

@@ -46,19 +46,19 @@
  * "RSA-3072", "RSA-4096". A "?" marks a key that may be absent.
  *
  * "configure", the first call to every instance and the only one until it is answered:
- *   asked     {"version":1, "kind":"issuer", "settings":{what stands under `with:`}, "baseFolder":"/where/paths/start"}
+ *   asked     {"version":1, "kind":"issuer", "settings":{what is under `with:`}, "baseFolder":"/where/paths/start"}
  *             A setting is a text, a whole number (of a length of time: seconds), true, false, null, a list, an object,
- *             or, where the plugin's schema calls it secret, {"$secret":N}. A path is absolute, and a setting that the user
+ *             or, if the plugin's schema calls it secret, {"$secret":N}. A path is absolute, and a setting that the user
  *             left out has the default of the plugin's manifest.
  *   answered  {"version":1}
  *
- * "issuer.authority": which CA do you issue from? Called before "issuer.issue" in every run; make a CA only where that
+ * "issuer.authority": which CA do you issue from? Called before "issuer.issue" in every run; make a CA only if that
  * is the plugin's job and "existing" is absent.
  *   asked     {"version":1, "existing"?:{"certificate":PEM, "key"?:{"$secret":N}},
  *              "profile":{"commonName":"etcd-ca", "commonNameIsSAN":true, "keyAlgorithm":ALGORITHM,
  *                         "notBefore":1795399080, "notAfter":2110759080}}
  *   answered  {"version":1, "isNew":false, "authority":{"certificate":PEM, "key"?:{"$secret":N}}}
- *             "key" only where this call made the CA and the host is to keep it; "isNew" says whether it did.
+ *             "key" only if this call made the CA and the host is to keep it; "isNew" says whether it did.
  *
  * "issuer.issue": sign these. Each is answered once, by its id, in any order. What is issued is checked by the host
  * against the profile: key, subject, every name and no other, usages, CA:FALSE, validity, chain.

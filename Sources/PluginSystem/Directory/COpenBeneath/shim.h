@@ -8,7 +8,7 @@
 #include <unistd.h>
 
 // A descriptor to read from, or the negative of an errno: EXDEV where the path leaves the folder, ENOSYS where the kernel
-// cannot tell (before Linux 5.6, or where a filter of system calls refuses it).
+// cannot tell (before Linux 5.6, or if a filter of system calls refuses it).
 static inline int quorate_open_beneath(int folder, const char *path) {
   struct open_how how;
   memset(&how, 0, sizeof how);

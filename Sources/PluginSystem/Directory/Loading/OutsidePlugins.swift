@@ -3,7 +3,8 @@ public import QuorateCore
 public import QuoratePluginHost
 internal import QuoratePluginMessages
 
-/// The plugins from outside as a run takes them: registrations like those of the bundled ones, and why some are none.
+/// The plugins from outside as a run takes them: registrations like those of the bundled ones, and why
+/// some could not be registered.
 public struct OutsidePlugins: Sendable {
   /// Those that can be used, one for each kind that a plugin can be.
   public var registrations: [PluginRegistration]

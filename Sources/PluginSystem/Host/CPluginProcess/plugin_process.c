@@ -219,7 +219,7 @@ int quorate_forbid_privileges(void) {
 #ifdef ARCHITECTURE
 #define FIELD(name) ((uint32_t)offsetof(struct seccomp_data, name))
 #define NO_CALL 0x3FFFFFFF
-// The next answer, where the number is this one.
+// The next answer, if the number is this one.
 #define REFUSE(number, code) \
   BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, (number), 0, 1), ANSWER(SECCOMP_RET_ERRNO | ((code) & SECCOMP_RET_DATA))
 

@@ -27,8 +27,7 @@ final class FrameSocket: Sendable {
   }
 
   /// - Parameter peerEnd: Can be read from when the process at the other end has ended, even if
-  ///   what it started keeps the
-  ///   socket open; nil: the socket alone says it.
+  ///   what it started keeps the socket open; nil: the socket alone says it.
   init(_ descriptor: OwnedDescriptor, peerEnd: OwnedDescriptor? = nil) {
     self.descriptor = descriptor
     self.peerEnd = peerEnd

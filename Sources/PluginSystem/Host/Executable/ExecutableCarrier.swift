@@ -13,7 +13,7 @@ public final class ExecutableCarrier: PluginCarrier {
   /// Starts an executable, and asks it who it is.
   ///
   /// - Parameters:
-  ///   - file: The executable; opened, where what was looked at shall be what is started.
+  ///   - file: The executable; opened, if the file that was checked must be the one started.
   ///   - kind: What it is to be.
   ///   - hostVersion: The version of Quorate.
   ///   - limits: What the process may do.

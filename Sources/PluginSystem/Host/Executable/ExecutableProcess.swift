@@ -16,7 +16,7 @@ struct ExecutableProcess: Sendable {
   ///
   /// - Parameters:
   ///   - path: The executable.
-  ///   - file: The executable opened, where what was looked at shall be what is started; nil: the path is opened.
+  ///   - file: The executable opened, if the file that was checked must be the one started; nil: the path is opened.
   ///   - limits: What the process may do.
   ///   - program: This program, which limits itself and then becomes the executable.
   ///   - takesStreams: Whether it is given descriptors.

@@ -19,7 +19,7 @@ public struct PluginSetup: MessageValue {
 
   /// What it is to be.
   public var kind: PluginKind
-  /// What stands under `with:`, checked against the plugin's schema.
+  /// What is under `with:`, checked against the plugin's schema.
   public var settings: SettingsValue
   /// The folder that relative paths in the settings start from.
   public var baseFolder: String
