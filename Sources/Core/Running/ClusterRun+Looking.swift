@@ -17,7 +17,7 @@ extension ClusterRun {
     await assessment.ask(members)
   }
 
-  /// Asks every member for its hash up to one revision that all of them have, by gRPC from this side, where those that are
+  /// Asks every member for its hash up to one revision that all of them have, by gRPC from this side, if those that are
   /// known say nothing: their newest revisions differ, or etcd is too old to give one to the host.
   ///
   /// - Parameter observation: What a survey with `comparingHashes` saw; it has already asked, if that helps.
@@ -33,7 +33,7 @@ extension ClusterRun {
   ///
   /// - Parameters:
   ///   - survey: What was seen.
-  ///   - observation: The members among it, where more is known of them than the survey saw; nil: they are taken from it.
+  ///   - observation: The members among it, if more is known of them than the survey saw; nil: they are taken from it.
   ///   - patience: How long members are waited for at most.
   public func health(
     in survey: SurveyResult, _ observation: ClusterObservation? = nil, patience: Duration = .zero
@@ -41,13 +41,14 @@ extension ClusterRun {
     await assessment.health(in: survey, observation, patience: patience)
   }
 
-  /// Tells of members that cannot read their data, as warnings before a plan that has changes: it would start them in vain.
+  /// Reports members that cannot read their data, as warnings before a plan that has changes: it
+  /// would start them in vain.
   ///
   /// Only the hosts of members that do not answer are asked.
   ///
   /// - Parameters:
   ///   - survey: What was seen.
-  ///   - plan: The plan. Members that get other data by it are not told of.
+  ///   - plan: The plan. Members that get other data by it are not reported.
   public func damagedMembers(in survey: SurveyResult, before plan: Plan) async -> [Finding] {
     guard plan.goal.operation.keepsData else { return [] }
     let others = plan.stages.filter { [.removing, .joining].contains($0.id) }.flatMap(\.hosts).map(\.host)

@@ -42,7 +42,7 @@ struct KubeletHost {
     "f=\(containerdFile); if grep -qs SystemdCgroup $f && grep -q '^ *sandbox' $f && ! grep -q '^ *imports' $f; "
     + "then exit 1; fi; exec containerd config dump"
 
-  /// CRI-O's sandbox image, where CRI-O is there.
+  /// CRI-O's sandbox image, if CRI-O is there.
   private static let crioText = "[ -S /run/crio/crio.sock ] || exit 1; crio config 2>/dev/null | grep pause_image"
 
   /// The kubeadm files that say that a host is, or is becoming, a node.
@@ -101,7 +101,7 @@ struct KubeletHost {
   /// nil: none whose socket is there.
   let runtime: ContainerRuntime?
   let hasRuntimeSocket: Bool
-  /// containerd's version; nil where another runtime is the kubelet's, or it does not say one.
+  /// containerd's version; nil if another runtime is the kubelet's, or it does not say one.
   let containerdVersion: Version?
   /// Whether there is a containerd that Quorate has not put there, running or not.
   let hasOtherContainerd: Bool

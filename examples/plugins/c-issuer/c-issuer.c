@@ -22,7 +22,7 @@
 #include "quorate_plugin.h"
 
 /* ---- Reading JSON: the host's messages are well formed and have no blanks between values, so a value is found by
- * walking over what stands before it. ---- */
+ * walking over what comes before it. ---- */
 
 typedef struct text {
   const char *start, *end; /* a part of the message; start NULL: nothing */
@@ -54,7 +54,7 @@ static const char *skip_value(const char *at, const char *end) {
   return end;
 }
 
-/* The value behind a key of an object. */
+/* The value after a key of an object. */
 static text member(text object, const char *key) {
   const size_t length = strlen(key);
   const char *at = object.start ? object.start + 1 : object.end;

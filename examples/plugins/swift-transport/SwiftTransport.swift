@@ -1,7 +1,7 @@
 internal import QuoratePluginKit
 
 /// Reaches hosts by a program that runs a command there and passes on its input, its outputs and its status. What
-/// stands before `sh` is a setting, with `{host}` for where the configuration says that the host is: `[docker, exec,
+/// comes before `sh` is a setting, with `{host}` for where the configuration says that the host is: `[docker, exec,
 /// -i, "{host}"]`, `[kubectl, exec, -i, "{host}", --]`. Without it the commands run on this machine.
 ///
 /// Every command is a process of its own; there is no connection behind a connection.
@@ -23,7 +23,7 @@ final class SwiftTransport: Transport {
     }
   }
 
-  /// Connects to what this machine reaches. Where hosts have a network of their own, this has to go through them too.
+  /// Connects to what this machine reaches. If hosts have a network of their own, this has to go through them too.
   func stream(to target: StreamTarget, on connection: ConnectionHandle) async throws(TransportError) -> Int32 {
     try await calls.perform(on: connection, timeoutSeconds: 30) { host, call in
       guard case .tcp(let address, let port) = target else {

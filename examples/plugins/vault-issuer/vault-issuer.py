@@ -4,7 +4,7 @@ docs/issuers/your-own-ca.md says how the server is set up. Signing requests are 
 python3-cryptography).
 
 Each line of standard input is a call, each line of standard output the answer to one; docs/plugin-protocol.md says what
-stands in them. For another server, the first part is what changes.
+is in them. For another server, the first part is what changes.
 """
 import base64
 import datetime
@@ -25,7 +25,7 @@ from cryptography.exceptions import InvalidSignature
 from cryptography.hazmat.primitives.serialization import Encoding
 from cryptography.x509.oid import ExtensionOID, NameOID
 
-# What stands under `with:` in the configuration, and `opener`, which asks the server.
+# What is under `with:` in the configuration, and `opener`, which asks the server.
 settings = {}
 
 

@@ -219,7 +219,7 @@ int quorate_forbid_privileges(void) {
 #ifdef ARCHITECTURE
 #define FIELD(name) ((uint32_t)offsetof(struct seccomp_data, name))
 #define NO_CALL 0x3FFFFFFF
-// The next answer, where the number is this one.
+// The next answer, if the number is this one.
 #define REFUSE(number, code) \
   BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, (number), 0, 1), ANSWER(SECCOMP_RET_ERRNO | ((code) & SECCOMP_RET_DATA))
 
@@ -237,7 +237,7 @@ int quorate_forbid_processes(int may_exec) {
       REFUSE(__NR_fork, EPERM),
       REFUSE(__NR_vfork, EPERM),
 #endif
-      // One that is no system call's number, where exec is allowed.
+      // A number that no system call has, if exec is allowed.
       REFUSE(may_exec ? NO_CALL : __NR_execve, EPERM),
       REFUSE(may_exec ? NO_CALL : __NR_execveat, EPERM),
       // Its flags are in memory, which a filter cannot read. glibc falls back to clone for a thread.
