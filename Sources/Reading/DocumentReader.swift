@@ -1,4 +1,4 @@
-internal import QuorateContracts
+package import QuorateContracts
 
 /// Reads one YAML document into nodes with their positions.
 ///

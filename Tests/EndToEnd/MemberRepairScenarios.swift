@@ -83,20 +83,16 @@ import Testing
     }
   }
 
-  @Test(.long, arguments: [false, true])
-  func `If a run is killed between removing a member and stopping it, the same command or apply does the rest`(
-    byApply: Bool
-  ) async throws {
+  @Test(.long) func `If a run is killed between removing a member and stopping it, the same command does the rest`()
+    async throws
+  {
     try await Laptop.scenario(spare: 1) { laptop in
       try await laptop.found()
       let killed = try laptop.someone.start(laptop.replacing(2, with: 3) + ["--output", "json"])
       #expect(await killed.wrote("\"what\":\"remove the member infra2"))
       killed.signal(SIGKILL)
       _ = await killed.ended()
-      if byApply { try laptop.configure([0, 1, 3]) }
-      let again = try await Program.unlocked {
-        try await byApply ? laptop.someone.quorate("apply", "--yes") : laptop.replace(2, with: 3)
-      }
+      let again = try await Program.unlocked { try await laptop.replace(2, with: 3) }
       #expect(again.status == 0, "\(again.everything)")
       #expect(try laptop.process(2) == nil && laptop.supervisor(2) == nil && laptop.keptData(2).count == 1)
     }

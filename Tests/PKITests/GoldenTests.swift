@@ -135,7 +135,7 @@ import Testing
     } else {
       let leaf = try #require(member.certificateProfiles(for: release)[roles[name] ?? .apiserverEtcdClient])
       let key = try #require(try await toolkit.makeKeys(for: [leaf]).first)
-      made = try PEM.encode(
+      made = PEM.encode(
         "CERTIFICATE",
         try authority.sign(
           IssueRequest(id: name, csr: key.csr, profile: leaf, notBefore: golden.notBefore, notAfter: golden.notAfter)))

@@ -38,7 +38,7 @@ import Testing
     let leaf = try authority.authority.sign(request)
     let root = authority.material.certificate
     let kubeadm = try GoldenCertificate("etcd_ca").rebuilt(issuer: nil)
-    let seeds = [leaf, root, kubeadm, try PEM.encode("CERTIFICATE", leaf) + root]
+    let seeds = [leaf, root, kubeadm, PEM.encode("CERTIFICATE", leaf) + root]
     var taken = 0
     for round in 0..<EveryTest.inputs(1000) {
       let bytes = mutated(seeds[round % seeds.count], with: &generator)
@@ -71,7 +71,7 @@ import Testing
     let label = algorithm.isRSA ? "RSA PRIVATE KEY" : "EC PRIVATE KEY"
     for round in 0..<EveryTest.inputs(2000) {
       var bytes = mutated(round % 2 == 0 ? key.bytes : content, with: &generator)
-      if round % 2 == 1 && !bytes.isEmpty { bytes = try PEM.encode(label, bytes) }
+      if round % 2 == 1 && !bytes.isEmpty { bytes = PEM.encode(label, bytes) }
       if let fingerprint = try? toolkit.publicKeyFingerprint(ofKey: SecretBytes(bytes)) {
         // An accepted key has two matching halves. It is mostly the same key with a harmless change.
         #expect(fingerprint.utf8.count == own.utf8.count)

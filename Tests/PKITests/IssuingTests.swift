@@ -136,7 +136,7 @@ import Testing
       reason(AuthorityMaterial(certificate: authority.material.certificate, key: other.material.key))
         == "the CA's private key does not match its certificate (CN=etcd-ca)")
     let (request, key) = try await TestAuthority.request(try TestAuthority.serverProfile())
-    let leaf = try PEM.encode("CERTIFICATE", try authority.authority.sign(request))
+    let leaf = PEM.encode("CERTIFICATE", try authority.authority.sign(request))
     #expect(
       reason(AuthorityMaterial(certificate: leaf, key: key)) == "the certificate of CN=infra1 is not a CA certificate")
     let folder = try TemporaryFolder()

@@ -115,7 +115,7 @@ import Testing
     }
     let mixed = Array(try der(first).dropLast(65) + (try der(second)).suffix(65))
     let error = #expect(throws: PluginError.self) {
-      try toolkit.publicKeyFingerprint(ofKey: SecretBytes(try PEM.encode("EC PRIVATE KEY", mixed)))
+      try toolkit.publicKeyFingerprint(ofKey: SecretBytes(PEM.encode("EC PRIVATE KEY", mixed)))
     }
     #expect(try #require(error).why.contains("private key"))
   }

@@ -283,7 +283,7 @@ import Testing
 
     let bad = try intermediate(isAuthority: false)
     #expect(refusal([bad.leaf, try bad.certificate.der()], request, root) != "")
-    let text = try PEM.encode("CERTIFICATE", bad.leaf) + (try PEM.encode("CERTIFICATE", try bad.certificate.der()))
+    let text = try PEM.encode("CERTIFICATE", bad.leaf) + PEM.encode("CERTIFICATE", bad.certificate.der())
     #expect(!toolkit.isIssued(text, by: root.material.certificate))
   }
 }

@@ -65,6 +65,24 @@ extension OnTheLab {
       try await traffic.expectAllIsWell(at: Lab.hosts.map { "https://\($0.address):2379" }, within: 60)
     }
 
+    @Test(.long) func `apply stops a member that a killed run has removed but not stopped`() async throws {
+      let someone = try await Lab.founded(altering: true)
+      let list = try await Lab.call("run", "etcdctl", "host0", "member", "list")
+      let id = try #require(list.firstMatch(of: /([0-9a-f]+), started, infra2,/)).output.1
+      // etcd refuses while it has not known all members for five seconds. The test's time limit bounds this.
+      while try await someone.run("etcdctl", "host0", "member", "remove", String(id)).status != 0 {
+        try Task.checkCancellation()
+        if try await !Lab.call("run", "etcdctl", "host0", "member", "list").contains(id) { break }
+      }
+      var two = Self.file
+      two.hosts.removeLast()
+      try someone.write(two.text, to: "cluster.yaml")
+      let apply = try await someone.quorate("apply", "--yes", "--accept-downtime")
+      #expect(apply.status == 0, "\(apply.everything)")
+      let left = try await Lab.hosts[2].shell("pidof etcd || ls /var/lib/etcd /etc/kubernetes/manifests")
+      #expect(left.contains("member.removed-") && !left.contains("etcd.yaml"), "\(left)\n\(apply.everything)")
+    }
+
     @Test(.long) func `A reinstalled host takes its old member's place`() async throws {
       let someone = try await Lab.founded(altering: true)
       // The host is gone. From now on, another machine runs under its name.
