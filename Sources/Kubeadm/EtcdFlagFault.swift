@@ -1,9 +1,9 @@
 /// Why a member would not start with an argument: its etcd does not know the flag, or does not accept the value.
 package struct EtcdFlagFault: Sendable, Hashable {
-  /// The flag's name, or its value. The raw value is the end of a finding's code.
+  /// The flag's name, or its value. The raw value is the finding's code.
   package enum Kind: String, Sendable {
-    case name = "flag-unknown"
-    case value = "flag-value"
+    case name = "etcd.flag-unknown"
+    case value = "etcd.flag-value"
   }
 
   /// Whether this is certain. It is not for versions of etcd that this program does not know.

@@ -12,7 +12,7 @@ extension EtcdFlagFault {
       + ofPairs(in: member.extraArguments).map(\.fault)
     return faults.filter(\.isCertain).map { fault in
       Finding(
-        .error, code: "etcd." + fault.kind.rawValue, host: member.host.name, what: fault.what, why: fault.why,
+        .error, code: fault.kind.rawValue, host: member.host.name, what: fault.what, why: fault.why,
         fix: fault.fix)
     }
   }

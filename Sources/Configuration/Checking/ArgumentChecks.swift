@@ -90,7 +90,7 @@ extension SpecAssembly {
   private mutating func report(_ fault: EtcdFlagFault, at place: SourcePosition?) {
     findings.add(
       Finding(
-        fault.isCertain ? .error : .warning, code: "config.etcd." + fault.kind.rawValue, position: place,
+        fault.isCertain ? .error : .warning, code: "config." + fault.kind.rawValue, position: place,
         what: fault.what,
         why: fault.why, fix: fault.fix))
   }
