@@ -5,22 +5,6 @@ import Testing
 extension OnTheLab.Installing {
   private var fromMirror: ClusterFile { .lab(also: ["install: {from: upstream, mirror: \"\(Mirror.url)\"}"]) }
 
-  @Test(.long, .needsRecentMirror)
-  func `One command brings a recent kubelet and containerd 2, with images from a registry`() async throws {
-    let someone = try await Lab.blank(fromMirror)
-    try someone.write(fromMirror.text.replacing("v1.20.2", with: "v1.33.4"), to: "cluster.yaml")
-    let before = try await files()
-    try await Registry.serving(someone) {
-      try await Mirror.serving(Mirror.recent) {
-        let apply = try await someone.quorate("apply", "--install", "--yes")
-        try #require(apply.status == 0, "\(apply.everything)")
-        #expect(apply.output.contains("+ kubelet v1.33.4"), "\(apply.everything)")
-      }
-    }
-    try await expectHealth(someone)
-    try await expectReset(by: someone, to: before)
-  }
-
   @Test(.long) func `apt brings the kubelet and containerd, and the hosts pull the images`() async throws {
     let someone = try await Lab.blank(.lab(also: ["install: {from: packages}"]))
     try await Mirror.openToApt()
@@ -75,7 +59,7 @@ extension OnTheLab.Installing {
         let ending = await killed.ended()
         #expect(ending.status == 128 + SIGKILL, "\(ending.everything)")
 
-        let upgrade = try await Program.unlocked { try await someone.start(command).ended() }
+        let upgrade = try await Program.unlocked { try await someone.type(.operation("update-all-programs"), replacing: ["v1.33.9": "v1.33.4"]) }
         try #require(upgrade.status == 0, "\(upgrade.everything)")
         #expect(upgrade.output.contains("+ kubelet v1.33.4"), "\(upgrade.everything)")
       }
@@ -105,7 +89,8 @@ extension OnTheLab.Installing {
 }
 
 extension Trait where Self == ConditionTrait {
-  fileprivate static var needsRecentMirror: Self {
+  /// For scenarios with the mirror that only `make test-all` makes.
+  static var needsRecentMirror: Self {
     .enabled(if: FileManager.default.fileExists(atPath: Mirror.recent), "there is no recent kubelet: Tests/Lab/build")
   }
 }
