@@ -144,20 +144,34 @@ import Testing
     (changed.hosts[2].etcdVersion, changed.hosts[2].existing.etcdVersion) = (program, program)
     let warning = Planner(changed).bootstrap().findings.first { $0.host == "c" && $0.subject == .upgrade }
     #expect(warning?.severity == (concernsStoppedMember ? .warning : nil))
-    let others = zip(changed.spec.hosts, changed.observation.members).compactMap { host, member in
-      member.status.map {
-        EtcdMember(id: $0.memberID, name: host.name, peerURLs: [host.peerURL], clientURLs: [], isLearner: false)
-      }
-    }
-    let first = try #require(changed.observation.members[0].status)
-    changed.observation.members[0].memberList = EtcdMemberList(
-      header: EtcdAnswerHeader(clusterID: first.clusterID, memberID: first.memberID), members: others)
-    changed.membership = Membership(
-      spec: changed.spec, others: [], facts: ClusterFacts(changed.observation), observed: [:])
-    try #require(changed.membership?.joining.map(\.host) == ["c"])
+    try letLastMemberJoin(&changed)
     let error = Planner(changed).bootstrap().findings.first { $0.host == "c" && $0.subject == .upgrade }
     #expect(error?.code == code)
     #expect(error.map { $0.severity == .error && $0.fix == "install etcd 3.5.16 on c first" } ?? true)
+  }
+
+  @Test(arguments: [("3.6.11", Version(3, 5, 32), "upgrade.downgrade"), ("3.5.16", Version(3, 5, 1), "upgrade.faulty")])
+  func `A member that still answers is not rebuilt with an etcd that cannot join or loses writes`(
+    _ running: String, _ program: Version, _ code: String
+  ) throws {
+    let present = try #require(Version(running))
+    var changed = try input(running: [running, running, running], wanted: present, program: present)
+    (changed.hosts[2].etcdVersion, changed.hosts[2].existing.etcdVersion) = (program, program)
+    try letLastMemberJoin(&changed)
+    #expect(EtcdVersions(input: changed).unfitPrograms.map { "\($0.severity) \($0.code)" } == ["error " + code])
+  }
+
+  /// Lets the first two members list only themselves.
+  private func letLastMemberJoin(_ input: inout PlanInput) throws {
+    let others = try zip(input.spec.hosts, input.observation.members).prefix(2).map { host, member in
+      let id = try #require(member.status).memberID
+      return EtcdMember(id: id, name: host.name, peerURLs: [host.peerURL], clientURLs: [], isLearner: false)
+    }
+    let first = try #require(input.observation.members[0].status)
+    input.observation.members[0].memberList = EtcdMemberList(
+      header: EtcdAnswerHeader(clusterID: first.clusterID, memberID: first.memberID), members: others)
+    input.membership = Membership(spec: input.spec, others: [], facts: ClusterFacts(input.observation), observed: [:])
+    try #require(input.membership?.joining.map(\.host) == ["c"])
   }
 
   /// An input whose manifests name another image than the current ones.

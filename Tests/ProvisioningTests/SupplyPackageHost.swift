@@ -20,7 +20,7 @@ final class SupplyPackageHost: Sendable {
     for name in ["bin", "made", "installed", "needed", "masked"] {
       try FileManager.default.createDirectory(atPath: "\(folder)/\(name)", withIntermediateDirectories: true)
     }
-    for name in ["sh", "awk", "grep", "head", "rm", "sed", "sort", "tac", "tail", "touch", "tr", "cat"] {
+    for name in ["sh", "awk", "grep", "head", "mv", "rm", "sed", "sort", "tac", "tail", "touch", "tr", "cat"] {
       let place = ["/usr/bin/", "/bin/"].first { FileManager.default.fileExists(atPath: $0 + name) } ?? ""
       try FileManager.default.createSymbolicLink(atPath: "\(folder)/bin/\(name)", withDestinationPath: place + name)
     }

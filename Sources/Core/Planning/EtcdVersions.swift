@@ -101,7 +101,7 @@ struct EtcdVersions {
     ]
   }
 
-  /// Hosts whose member is new or down, and whose own program must not run beside the other members. A new member is
+  /// Hosts whose member joins or is down, and whose own program must not run beside the other members. One that joins is
   /// refused. One that is down gets a warning, because the cluster may need it.
   var unfitPrograms: [Finding] {
     guard input.isFounded, let newest = runningVersions.values.max() else { return [] }
@@ -109,16 +109,21 @@ struct EtcdVersions {
     let fitting = FaultyRelease.of(newest)?.isForbidden == true ? UpgradePath.sound(like: newest) : newest
     return input.hosts.compactMap { host in
       let name = host.host.name
-      guard host.programDecidesVersion, runningVersions[name] == nil, let program = host.etcdVersion,
-        !runningVersions.values.contains(program), program.minorText != downgradeTarget?.minorText
+      let isJoining = joining.contains(name)
+      guard host.programDecidesVersion, isJoining || runningVersions[name] == nil, let program = host.etcdVersion,
+        !runningVersions.values.contains(program), program.minorText != downgradeTarget?.minorText,
+        // A member that is down may be the last one of an upgrade. Then the cluster still has its minor version.
+        isJoining || program.minor >= newest.minor
       else { return nil }
-      // A member that is down may be the last one of an upgrade. Then the cluster still has its minor version.
-      guard joining.contains(name) || program.minor >= newest.minor,
-        let fault = UpgradePath(running: runningVersions, target: program).findings
-          .first(where: { $0.severity == .error })
-      else { return nil }
+      let path = UpgradePath(running: runningVersions, target: program)
+      // Only `upgrade` enables a downgrade.
+      let back = (
+        code: "upgrade.downgrade", why: "etcd admits no member with an older minor version than the cluster's"
+      )
+      let refusal = path.findings.first { $0.severity == .error }.map { (code: $0.code, why: $0.why) }
+      guard let fault = path.isDowngrade ? back : refusal else { return nil }
       return Finding(
-        joining.contains(name) ? .error : .warning, code: fault.code, host: name,
+        isJoining ? .error : .warning, code: fault.code, host: name,
         what: "the members run etcd \(newest), and \(name) would come up as \(program)", why: fault.why,
         fix: "install etcd \(fitting) on \(name) first")
     }

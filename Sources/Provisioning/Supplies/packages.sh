@@ -85,8 +85,8 @@ mask() {
   if [ ! -e "$masks" ]; then
     for unit in etcd.service kubelet.service; do
       systemctl cat "$unit" >/dev/null 2>&1 || echo "$unit"
-    done >"$masks"
-    [ -e "$masks" ] || failed "cannot write $masks"
+    done >"$masks.new"
+    mv -f -- "$masks.new" "$masks" || failed "cannot write $masks"
   fi
   while read -r unit; do systemctl -q --runtime mask "$unit" </dev/null 2>/dev/null; done <"$masks"
 }
