@@ -99,6 +99,26 @@ import Testing
     for number in 1...3 { #expect(list.contains("<PartNumber>\(number)</PartNumber><ETag>\(number)</ETag>")) }
   }
 
+  @Test func `A server that serves one connection at a time gets all parts`() async throws {
+    let first = Mutex<Int32?>(nil)
+    let refused = DispatchSemaphore(value: 0)
+    let server = try ScriptedServer { request, _ in
+      if request.query == "uploads=" { first.withLock { $0 = request.connection } }
+      guard request.query.hasPrefix("partNumber"), !request.query.hasPrefix("partNumber=1") else {
+        return Self.usual(request)
+      }
+      let isFirst = first.withLock { $0 == request.connection }
+      // The first connection waits until another one has had a part.
+      if isFirst { refused.wait() }
+      refused.signal()
+      return isFirst ? Self.usual(request) : ScriptedAnswer(503)
+    }
+    defer { server.stop() }
+    try await putting(150, to: store(server))
+    let list = String(decoding: try #require(server.requests.last).body, as: UTF8.self)
+    for number in 1...3 { #expect(list.contains("<PartNumber>\(number)</PartNumber>")) }
+  }
+
   @Test func `An upload that cannot be finished is removed, with a second attempt if necessary`() async throws {
     let failures = FailureCount()
     let server = try ScriptedServer { request, _ in

@@ -12,6 +12,8 @@ struct ReceivedRequest: Sendable {
   /// The header fields, by lowercase name.
   var fields: [String: String]
   var body: [UInt8]
+  /// The descriptor of the connection that it came on.
+  var connection: Int32 = -1
 }
 
 /// The answer of a ``ScriptedServer``.
@@ -107,7 +109,7 @@ final class ScriptedServer: Sendable {
     let target = words[1].split(separator: "?", maxSplits: 1, omittingEmptySubsequences: false)
     return ReceivedRequest(
       method: String(words[0]), path: String(target[0]), query: target.count > 1 ? String(target[1]) : "",
-      fields: fields, body: body)
+      fields: fields, body: body, connection: peer)
   }
 
   /// - Returns: Whether the connection stays open.

@@ -7,6 +7,12 @@ internal import Synchronization
 final class S3Parts: Sendable {
   private static let connections = 4
 
+  private struct Part {
+    /// From 1.
+    var number: Int64
+    var bytes: [UInt8]
+  }
+
   private let key: String
   private let upload: String
   private let what: String
@@ -14,6 +20,8 @@ final class S3Parts: Sendable {
   private let source: Mutex<UploadSource>
   /// The tags of the parts that have arrived, by their numbers.
   private let tags = Mutex<[Int64: String]>([:])
+  /// The parts that further connections could not send.
+  private let handedBack = Mutex<[Part]>([])
   /// The first failure. No part is begun after it.
   private let failure = Mutex<SnapshotStoreError?>(nil)
 
@@ -28,17 +36,26 @@ final class S3Parts: Sendable {
   ///
   /// - Returns: The server's answer; nil: no part is left.
   func sendNext(by session: inout S3Session) throws(SnapshotStoreError) -> S3Answer? {
-    let (number, bytes) = try source.withLock { source throws(SnapshotStoreError) in
-      (source.offset / size + 1, try source.read(upTo: size))
+    guard let part = try next() else { return nil }
+    return try send(part, by: &session)
+  }
+
+  private func next() throws(SnapshotStoreError) -> Part? {
+    let part = try source.withLock { source throws(SnapshotStoreError) in
+      Part(number: source.offset / size + 1, bytes: try source.read(upTo: size))
     }
-    guard !bytes.isEmpty else { return nil }
+    return part.bytes.isEmpty ? nil : part
+  }
+
+  @discardableResult
+  private func send(_ part: Part, by session: inout S3Session) throws(SnapshotStoreError) -> S3Answer {
     let request = S3Request(
-      method: .put, key: key, query: ["partNumber": "\(number)", "uploadId": upload], body: bytes)
+      method: .put, key: key, query: ["partNumber": "\(part.number)", "uploadId": upload], body: part.bytes)
     let answer = try session.ask(what) { request }
     guard let tag = answer.fields["etag"] else {
       throw SnapshotStoreError(.failed, what: what, why: "the server gives a part no tag", fix: "see the server's log")
     }
-    tags.withLock { $0[number] = tag }
+    tags.withLock { $0[part.number] = tag }
     return answer
   }
 
@@ -48,11 +65,11 @@ final class S3Parts: Sendable {
   func sendRest(by session: inout S3Session) throws(SnapshotStoreError) -> [String] {
     let (settings, server, stop) = (session.settings, session.server, session.stop)
     let others = DispatchGroup()
-    // If a thread or a connection cannot be made, the others do its share.
+    // If a thread cannot be made, or the server admits fewer connections, the first one does the others' share.
     for _ in 1..<Self.connections {
       others.enter()
       let isStarted = DetachedThread.start { [self] in
-        if var own = try? S3Session(settings, answering: server, stop: stop) { keepSending(by: &own) }
+        if var own = try? S3Session(settings, answering: server, stop: stop) { help(by: &own) }
         others.leave()
       }
       if !isStarted { others.leave() }
@@ -60,7 +77,17 @@ final class S3Parts: Sendable {
     keepSending(by: &session)
     others.wait()
     if let failure = failure.withLock({ $0 }) { throw failure }
+    for part in handedBack.withLock({ $0 }) { try send(part, by: &session) }
     return tags.withLock { $0.sorted { $0.key < $1.key }.map(\.value) }
+  }
+
+  /// Sends parts until none is left, or until one fails.
+  private func help(by session: inout S3Session) {
+    do throws(SnapshotStoreError) {
+      while failure.withLock({ $0 == nil }), let part = try next() {
+        guard (try? send(part, by: &session)) != nil else { return handedBack.withLock { $0.append(part) } }
+      }
+    } catch { failure.withLock { $0 = $0 ?? error } }
   }
 
   private func keepSending(by session: inout S3Session) {
