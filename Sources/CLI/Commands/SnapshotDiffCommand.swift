@@ -50,14 +50,14 @@ struct SnapshotDiffCommand: AsyncParsableCommand {
     let filter = ObjectFilter(namespaces: namespace.separatedAtCommas, kinds: kind.separatedAtCommas)
     var differs = false
     let cluster = after == nil ? try configuration.load(console) : nil
+    let named = try cluster ?? configuration.loadIfNamed(console)
     let title = after ?? "the cluster"
     var copies = TemporarySnapshots()
     do {
       var words: [String]?
       if let through { words = try CommandWords.split(through, option: "--through") }
-      // Standard input can be read only once.
       let isStored = [before, after ?? ""].contains { SnapshotPlace.parts(of: $0) != nil }
-      let known = cluster ?? (isStored ? configuration.readIfPresent() : nil)
+      let known = named ?? (isStored ? configuration.readIfPresent() : nil)
       let earlier = try await copies.path(of: before, configuration: known)
       let later: String
       if let (spec, loaded) = cluster {

@@ -39,7 +39,7 @@ struct SnapshotProveCommand: AsyncParsableCommand {
 
   /// Which snapshot is meant.
   private enum Wanted {
-    case named(String)
+    case named(String, (spec: ClusterSpec, loaded: LoadedConfiguration)?)
     case latest(of: ClusterSpec, LoadedConfiguration)
   }
 
@@ -49,7 +49,7 @@ struct SnapshotProveCommand: AsyncParsableCommand {
     let startedAt = Environment.now()
     let wanted: Wanted
     if let name {
-      wanted = .named(name)
+      wanted = .named(name, try configuration.loadIfNamed(console))
     } else {
       let (spec, loaded) = try configuration.load(console)
       wanted = .latest(of: spec, loaded)
@@ -103,13 +103,15 @@ struct SnapshotProveCommand: AsyncParsableCommand {
 
   private func find(_ wanted: Wanted) async throws(RunFailure) -> SnapshotProving.Subject {
     switch wanted {
-    case .named(let name): try find(name)
+    case .named(let name, let named): try find(name, named)
     case .latest(let spec, let loaded): try await latest(of: spec, loaded)
     }
   }
 
-  private func find(_ name: String) throws(RunFailure) -> SnapshotProving.Subject {
-    let found = try StoredSnapshot.find(name, in: storing.store) { configuration.readIfPresent() }
+  private func find(_ name: String, _ named: (spec: ClusterSpec, loaded: LoadedConfiguration)?) throws(RunFailure)
+    -> SnapshotProving.Subject
+  {
+    let found = try StoredSnapshot.find(name, in: storing.store) { named ?? configuration.readIfPresent() }
     if let stored = found.stored {
       return SnapshotProving.Subject(archive: stored.archive, name: stored.name, title: name)
     }

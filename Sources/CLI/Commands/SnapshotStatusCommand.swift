@@ -31,17 +31,11 @@ struct SnapshotStatusCommand: AsyncParsableCommand {
   func run() async throws {
     let console = outputOptions.console
     console.begin("snapshot status")
+    let named = try configuration.loadIfNamed(console)
     do throws(RunFailure) {
       var words: [String]?
       if let through { words = try CommandWords.split(through, option: "--through") }
-      // Standard input can be read only once.
-      var read: (spec: ClusterSpec, loaded: LoadedConfiguration)??
-      let found = try StoredSnapshot.find(file, in: storing.store) {
-        if let read { return read }
-        let known = configuration.readIfPresent()
-        read = .some(known)
-        return known
-      }
+      let found = try StoredSnapshot.find(file, in: storing.store) { named ?? configuration.readIfPresent() }
       let checked = try await SnapshotChecking(path: found.path ?? file, through: words, stored: found.stored).check()
       guard console.format == .text else {
         let fields = checked.record.map(SnapshotText.fields)

@@ -59,11 +59,18 @@ struct ConfigurationOptions: ParsableArguments {
     return loaded
   }
 
-  /// The configuration, for a command that can do without one; nil: there is none, or it is wrong.
+  /// The default configuration, for a command that can do without one; nil: there is none, or it is wrong.
   func readIfPresent() -> (spec: ClusterSpec, loaded: LoadedConfiguration)? {
-    guard file != ConfigurationFile.defaultName || OperatorFiles().exists(file) else { return nil }
+    guard OperatorFiles().exists(file) else { return nil }
     let loaded = read()
     return loaded.spec.map { ($0, loaded) }
+  }
+
+  /// The configuration if the user has named one, for a command that can do without one.
+  ///
+  /// - Throws: The exit status for a wrong configuration.
+  func loadIfNamed(_ console: Console) throws -> (spec: ClusterSpec, loaded: LoadedConfiguration)? {
+    file == ConfigurationFile.defaultName ? nil : try load(console)
   }
 
   /// What messages call the file.
