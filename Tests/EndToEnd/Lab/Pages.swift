@@ -26,7 +26,7 @@ extension OnTheLab {
       let objects = ["namespaces/shop", "configmaps/shop/prices", "configmaps/shop/hours", "secrets/shop/till"]
       for object in objects { _ = try await Lab.etcdctl(0, "put /registry/\(object) kept") }
       try #require(try await someone.quorate("snapshot", "save", "monday.db").status == 0)
-      _ = try await Lab.etcdctl(0, "del --prefix /registry/")
+      for object in objects.dropFirst() { _ = try await Lab.etcdctl(0, "del /registry/\(object)") }
       try await someone.follow(.operation("bring-back-objects"))
       let values = try await Lab.etcdctl(1, "get --prefix /registry/ --print-value-only")
       #expect(values.split(separator: "\n") == objects.map { _ in "kept" })
