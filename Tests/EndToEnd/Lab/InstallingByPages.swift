@@ -4,7 +4,8 @@ import Testing
 /// Bare hosts, and the commands of the pages as they are written. The lab's mirror stands in for the projects' servers.
 extension OnTheLab.Installing {
   @Test(.long, .needsRecentMirror)
-  func `One command of the README brings a recent kubelet and containerd 2, with images from a registry`() async throws {
+  func `One command of the README brings a recent kubelet and containerd 2, with images from a registry`() async throws
+  {
     let someone = try await Lab.blank()
     let before = try await files()
     let preparing = try await someone.run(
@@ -32,10 +33,12 @@ extension OnTheLab.Installing {
     let someone = try await Lab.blank()
     try await Registry.serving(someone) {
       try await Mirror.serving {
-        try await someone.follow(.operation("without-a-network", 0), replacing: ["v1.33.4": "v1.20.2 --mirror \(Mirror.url)"])
+        try await someone.follow(
+          .operation("without-a-network", 0), replacing: ["v1.33.4": "v1.20.2 --mirror \(Mirror.url)"])
       }
-      try await Mirror.serving(Mirror.recent) {
-        try await someone.follow(.operation("without-a-network", 0), replacing: ["site.quorate": "new.quorate --mirror \(Mirror.url)"])
+      try await Mirror.serving(try await Mirror.recentForBundles(in: someone.folder)) {
+        try await someone.follow(
+          .operation("without-a-network", 0), replacing: ["site.quorate": "new.quorate --mirror \(Mirror.url)"])
       }
     }
     try await someone.follow(.operation("without-a-network", 1))

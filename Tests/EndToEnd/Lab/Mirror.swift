@@ -79,6 +79,22 @@ enum Mirror {
     return copy
   }
 
+  /// A copy of ``recent`` that has the etcd of Kubernetes 1.33.4 too, as a bundle needs it. Like the registry's image of
+  /// that name, it is the lab's newer etcd.
+  static func recentForBundles(in folder: URL) async throws -> String {
+    let copy = folder.appending(path: "recent").path
+    _ = try await Lab.run(["cp", "--recursive", "--symbolic-link", recent, copy])
+    let text = """
+      mkdir "$1" && cd "$1"
+      name=etcd-v3.5.21-linux-amd64
+      cp --recursive "$2" "$name"
+      tar --create --use-compress-program='gzip -1' --file="$name.tar.gz" "$name"
+      sha256sum "$name.tar.gz" >SHA256SUMS
+      """
+    _ = try await Lab.run(["sh", "-euc", text, "sh", "\(copy)/\(etcdReleases)/v3.5.21", Lab.cache + "/newer-etcd"])
+    return copy
+  }
+
   /// A copy in which the sum of the etcd archive is that of another file.
   static func withWrongSum(in folder: URL) async throws -> String {
     let copy = folder.appending(path: "wrong").path

@@ -62,7 +62,12 @@ extension OnTheLab {
       try await expectHealth(of: 3, someone)
       try await Lab.raiseAlarm(1)
       try await Lab.call("power-cut", "host2")
-      try await someone.follow(.operation("alarms", 2), replacing: ["10.0.0.9": fourth])
+      let despite = " || [ $? = 69 ]"
+      try await someone.follow(
+        .operation("alarms", 2),
+        replacing: [
+          "10.0.0.9": fourth, "--accept-downtime": "--accept-downtime" + despite, "disarm": "disarm" + despite,
+        ])
       try await expectHealth(of: 3, someone)
     }
 
