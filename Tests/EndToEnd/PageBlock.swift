@@ -31,7 +31,8 @@ extension Operator {
   /// Runs a block until a command fails. If a command asks before it changes something, the answer is yes.
   ///
   /// - Parameter examples: Addresses, versions and files of the page, and what takes their place here.
-  func type(_ block: PageBlock, replacing examples: KeyValuePairs<String, String> = [:]) async throws -> Program.Ending {
+  func type(_ block: PageBlock, replacing examples: KeyValuePairs<String, String> = [:]) async throws -> Program.Ending
+  {
     var text = try block.text
     for (example, own) in examples {
       try #require(text.contains(example), "\(block.page) no longer has \(example)")
@@ -49,7 +50,9 @@ extension Operator {
 
   /// Runs a block, of which every command must succeed.
   @discardableResult
-  func follow(_ block: PageBlock, replacing examples: KeyValuePairs<String, String> = [:]) async throws -> Program.Ending {
+  func follow(_ block: PageBlock, replacing examples: KeyValuePairs<String, String> = [:]) async throws
+    -> Program.Ending
+  {
     let ending = try await type(block, replacing: examples)
     try #require(ending.status == 0, "\(block.page)\n\(ending.everything)")
     return ending
@@ -72,9 +75,11 @@ extension Operator {
       followed.insert(match.output.1 == "PageBlock" ? PageBlock(name, index) : .operation(name, index))
     }
     // scripts/test-plugins does what the pages for authors of plugins say.
-    let pages = try ["README.md"] + names(in: "docs", ending: ".md").filter { page in
-      !page.hasPrefix("docs/writing-a") && !page.hasPrefix("docs/issuers/")
-    }
+    let pages =
+      try ["README.md"]
+      + names(in: "docs", ending: ".md").filter { page in
+        !page.hasPrefix("docs/writing-a") && !page.hasPrefix("docs/issuers/")
+      }
     let blocks = try pages.flatMap { page in try PageBlock.texts(in: page).indices.map { PageBlock(page, $0) } }
     #expect(blocks.count > 20)
     #expect(Set(blocks).subtracting(followed).isEmpty)

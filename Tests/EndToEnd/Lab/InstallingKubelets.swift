@@ -59,7 +59,9 @@ extension OnTheLab.Installing {
         let ending = await killed.ended()
         #expect(ending.status == 128 + SIGKILL, "\(ending.everything)")
 
-        let upgrade = try await Program.unlocked { try await someone.type(.operation("update-all-programs"), replacing: ["v1.33.9": "v1.33.4"]) }
+        let upgrade = try await Program.unlocked {
+          try await someone.type(.operation("update-all-programs"), replacing: ["v1.33.9": "v1.33.4"])
+        }
         try #require(upgrade.status == 0, "\(upgrade.everything)")
         #expect(upgrade.output.contains("+ kubelet v1.33.4"), "\(upgrade.everything)")
       }
