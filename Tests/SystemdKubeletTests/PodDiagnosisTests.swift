@@ -5,17 +5,19 @@ import Testing
 
 /// What a host reports about a static pod that does not start. The command uses the test's own systemd and journal.
 @Suite struct PodDiagnosisTests {
-  private func failure(_ journal: [String], kubelet: String = "ActiveState=active\nSubState=running") async throws
+  private func failure(_ journal: [String], kubelet: String = "ActiveState=active\nSubState=running", log: String = "")
+    async throws
     -> String
   {
     let member = try #require(MemberFixture.member())
     let reply = try await SystemdKubelet().service(for: member, answers: KubeletHostAnswers().answers)
     let command = try #require(reply.diagnosis?.failure)
     let text =
-      "state=$1 journal=$2; export state journal; shift 3; systemctl() { printf '%s\\n' \"$state\"; }; "
-      + "journalctl() { printf '%s\\n' \"$journal\"; }; export -f systemctl journalctl; exec bash \"$@\""
+      "state=$1 journal=$2 log=$3; export state journal log; shift 4; systemctl() { printf '%s\\n' \"$state\"; }; "
+      + "journalctl() { printf '%s\\n' \"$journal\"; }; "
+      + "crictl() { printf '%s\\n' \"$log\"; }; export -f systemctl journalctl crictl; exec bash \"$@\""
     return await LocalProgram.run(
-      ["bash", "-c", text, "host", kubelet, journal.joined(separator: "\n")] + command.arguments
+      ["bash", "-c", text, "host", kubelet, journal.joined(separator: "\n"), log] + command.arguments
     ).text
   }
 
@@ -38,6 +40,15 @@ import Testing
     for journal in [[once, again], [again, once, again], [long]] {
       #expect(try await failure(journal) == "etcd ends each time that the kubelet starts it\n")
     }
+  }
+
+  @Test func `A pod whose ports the old pod held for a while is not said to end every time`() async throws {
+    let waits = ["10s", "20s", "40s"].map {
+      syncing("StartContainer", #"CrashLoopBackOff: \"back-off \#($0) restarting failed container=etcd pod=x\""#)
+    }
+    let taken = "etcdmain: listen tcp 10.0.0.6:2380: bind: address already in use"
+    #expect(try await failure(waits.dropLast(), log: taken) == "")
+    #expect(try await failure(waits, log: taken) == "etcd ends each time that the kubelet starts it\n")
   }
 
   @Test func `An image that cannot be pulled and a sandbox that cannot be made are causes if they persist`()
