@@ -49,8 +49,8 @@ struct PodDiagnosis {
   /// - the kubelet waits 10 s after a container ended, then 20 s, 40 s (`pkg/kubelet/kuberuntime/kuberuntime_manager.go`,
   ///   `doBackOff`). It counts wanted ends too: a member that was restarted twice within minutes is held back for 20 s
   ///   before it has failed at all. Only a wait that grew since the start, or the longest one, says that etcd fails;
-  /// - a busy kubelet 1.20 may start the old pod once more, and the new one ends because its ports are taken. Then the
-  ///   wait must grow twice;
+  /// - kubelet 1.20 starts the new pod at once, and the old one may need 30 s to end. Until then the new one ends because
+  ///   its ports are taken, so the wait must grow twice. The old pod's log can be the newest one, so all are read;
   /// - an image that cannot be pulled, a sandbox or container that cannot be made, is tried again as well: three times count;
   /// - an unreadable manifest is reported every 20 s (`pkg/kubelet/config/file.go`).
   private static let failureText =
@@ -61,7 +61,8 @@ struct PodDiagnosis {
     + "echo \"nothing runs it: kubelet.service does not run\"; exit ;; *SubState=auto-restart*) "
     + "[ \"$(count \"Main process exited\")\" -lt 3 ] || echo \"kubelet.service does not stay up\"; exit ;; esac; "
     + "waits=$(printf \"%s\\n\" \"$j\" | grep -oE -e \"back-off [0-9ms]+ restarting failed container=etcd\" | sort -u); "
-    + "n=1; [ -z \"$waits\" ] || ! { \(containerText); } | grep -q \"address already in use\" || n=2; "
+    + "n=1; [ -z \"$waits\" ] || ! { tail -qn 5 /var/log/pods/*_etcd-*/etcd/*.log 2>/dev/null; "
+    + "\(containerText); } | grep -q \"address already in use\" || n=2; "
     + "if [ \"$(printf %s \"$waits\" | grep -c \"\")\" -gt $n ] || [ \"${waits#*5m0s}\" != \"$waits\" ]; then "
     + "echo \"etcd ends each time that the kubelet starts it\"; "
     + "elif [ \"$(count \"restarting failed container=etcd\")\" -gt 0 ] && { \(containerText); } | grep -qE -e \"$2\"; then "
