@@ -57,7 +57,7 @@ struct SnapshotDiffCommand: AsyncParsableCommand {
       var words: [String]?
       if let through { words = try CommandWords.split(through, option: "--through") }
       let isStored = [before, after ?? ""].contains { SnapshotPlace.parts(of: $0) != nil }
-      let known = named ?? (isStored ? configuration.readIfPresent() : nil)
+      let known = named ?? (isStored ? configuration.readDefault() : nil)
       let earlier = try await copies.path(of: before, configuration: known)
       let later: String
       if let (spec, loaded) = cluster {

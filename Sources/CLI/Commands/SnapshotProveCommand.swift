@@ -111,7 +111,7 @@ struct SnapshotProveCommand: AsyncParsableCommand {
   private func find(_ name: String, _ named: (spec: ClusterSpec, loaded: LoadedConfiguration)?) throws(RunFailure)
     -> SnapshotProving.Subject
   {
-    let found = try StoredSnapshot.find(name, in: storing.store) { named ?? configuration.readIfPresent() }
+    let found = try StoredSnapshot.find(name, in: storing.store) { named ?? configuration.readDefault() }
     if let stored = found.stored {
       return SnapshotProving.Subject(archive: stored.archive, name: stored.name, title: name)
     }

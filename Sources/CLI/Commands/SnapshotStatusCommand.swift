@@ -35,7 +35,7 @@ struct SnapshotStatusCommand: AsyncParsableCommand {
     do throws(RunFailure) {
       var words: [String]?
       if let through { words = try CommandWords.split(through, option: "--through") }
-      let found = try StoredSnapshot.find(file, in: storing.store) { named ?? configuration.readIfPresent() }
+      let found = try StoredSnapshot.find(file, in: storing.store) { named ?? configuration.readDefault() }
       let checked = try await SnapshotChecking(path: found.path ?? file, through: words, stored: found.stored).check()
       guard console.format == .text else {
         let fields = checked.record.map(SnapshotText.fields)

@@ -60,7 +60,7 @@ struct ConfigurationOptions: ParsableArguments {
   }
 
   /// The default configuration, for a command that can do without one; nil: there is none, or it is wrong.
-  func readIfPresent() -> (spec: ClusterSpec, loaded: LoadedConfiguration)? {
+  func readDefault() -> (spec: ClusterSpec, loaded: LoadedConfiguration)? {
     guard OperatorFiles().exists(file) else { return nil }
     let loaded = read()
     return loaded.spec.map { ($0, loaded) }

@@ -4,7 +4,7 @@ internal import QuoratePluginMessages
 internal import QuorateTesting
 
 extension PluginTrial {
-  /// What is said of a transport's conduct on a host when there is no host.
+  /// What the checks that need a host report if none was given.
   func withoutHost(_ title: String) -> TrialCheck {
     .skipped(
       title, "that needs a host",

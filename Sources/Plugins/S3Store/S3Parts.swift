@@ -69,7 +69,7 @@ final class S3Parts: Sendable {
     for _ in 1..<Self.connections {
       others.enter()
       let isStarted = DetachedThread.start { [self] in
-        if var own = try? S3Session(settings, answering: server, stop: stop) { help(by: &own) }
+        if var own = try? S3Session(settings, answering: server, stop: stop) { sendUntilOneFails(by: &own) }
         others.leave()
       }
       if !isStarted { others.leave() }
@@ -81,8 +81,8 @@ final class S3Parts: Sendable {
     return tags.withLock { $0.sorted { $0.key < $1.key }.map(\.value) }
   }
 
-  /// Sends parts until none is left, or until one fails.
-  private func help(by session: inout S3Session) {
+  /// The work of a further connection. A part that fails is handed back to the first one.
+  private func sendUntilOneFails(by session: inout S3Session) {
     do throws(SnapshotStoreError) {
       while failure.withLock({ $0 == nil }), let part = try next() {
         guard (try? send(part, by: &session)) != nil else { return handedBack.withLock { $0.append(part) } }

@@ -14,7 +14,7 @@ enum RuntimeCommands {
   /// Imports archives of images into the runtime that the kubelet uses, and removes them: they are large, and the runtime has
   /// copied them. After an interruption this runs again. Archives that are gone have already been imported.
   ///
-  /// If there is no program that imports, the runtime pulls the images itself.
+  /// If the import tool is missing, the runtime pulls the images itself.
   static func importImages(_ images: [String], at endpoint: String?) -> HostCommand {
     HostCommand(
       ["sh", "-c", importText, "quorate", endpoint ?? ""] + images.map(archive), timeoutSeconds: 600,

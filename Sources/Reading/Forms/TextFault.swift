@@ -7,7 +7,7 @@ package struct TextFault: Equatable {
   package var why: String
   package var fix: String
 
-  /// Whether there is no text at all, so that there is no value to show.
+  /// Whether the text is empty. Then the message shows no value.
   package var isOfEmptyText = false
 
   package init(_ code: String, _ what: String, why: String = "", fix: String = "") {

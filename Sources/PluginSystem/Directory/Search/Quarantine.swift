@@ -21,14 +21,14 @@ public struct QuarantineEntry: Sendable, Codable, Hashable {
 public struct Quarantine: Sendable {
   /// The file; nil: nothing is kept.
   public var path: String?
-  /// Why there is no file, as a clause, if there should be one; nil: none is wanted.
+  /// A clause that says why the file is missing; nil: no file is wanted.
   public var lack: String?
 
   /// Makes a value.
   ///
   /// - Parameters:
   ///   - path: The file, absolute; nil: nothing is kept.
-  ///   - lack: Why there is no file, as a clause, if there should be one.
+  ///   - lack: A clause that says why the file is missing.
   public init(path: String?, lack: String? = nil) {
     self.path = path
     self.lack = path == nil ? lack : nil
