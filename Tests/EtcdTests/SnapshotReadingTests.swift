@@ -6,8 +6,9 @@ import Testing
 
 @testable import QuorateEtcd
 
-/// Compares what is read from a snapshot as it passes with what etcdctl reads from the file.
-@Suite(.enabled(if: EtcdCluster.isInstalled, EtcdCluster.missing), .cluster(1), .timeLimit(.minutes(10)))
+/// Compares what is read from a snapshot as it passes with what etcdctl reads from the file. Each test compacts, so
+/// each has its own cluster.
+@Suite(.enabled(if: EtcdCluster.isInstalled, EtcdCluster.missing), .timeLimit(.minutes(10)))
 struct SnapshotReadingTests {
   /// What `etcdctl snapshot status` prints.
   private struct Status: Decodable, Equatable {
@@ -51,7 +52,7 @@ struct SnapshotReadingTests {
     return (path, try reader.finish())
   }
 
-  @Test func `Hash, revision, keys and size are the same as etcdctl reads from the file`() async throws {
+  @Test(.cluster(1)) func `Hash, revision, keys and size are the same as etcdctl reads from the file`() async throws {
     let (path, contents) = try await Self.taken("read")
     #expect(try await Status(contents) == Self.status(path))
     #expect(contents.members.map(\.name) == ["infra0"])
@@ -60,7 +61,9 @@ struct SnapshotReadingTests {
     #expect(!contents.isAuthenticationEnabled)
   }
 
-  @Test func `A snapshot that is damaged or truncated anywhere is refused, and causes no crash`() async throws {
+  @Test(.cluster(1)) func `A snapshot that is damaged or truncated anywhere is refused, and causes no crash`()
+    async throws
+  {
     let (path, contents) = try await Self.taken("damaged")
     let whole = try TestAuthority.bytes(path)
     func read(_ bytes: [UInt8], pieces: Int) -> (Result<EtcdSnapshot, SnapshotFault>, SnapshotContents?) {
