@@ -67,7 +67,7 @@ extension ClusterAssessment {
         + (try await settings.plugins.manifestWriter.probes(for: context))
       let probes =
         CoreProbes.probes(for: host)
-        + [HostNetwork.probe(peers: settings.spec.hosts.filter { $0.name != host.name }.map(\.address))]
+        + HostNetwork.probes(for: host, among: settings.spec.hosts)
         + asked + asked.foldersOfFiles + (comparingHashes ? EtcdSurvey.hashProbes(for: host) : [])
       surveys[host.name] = Survey(probes, versionsIn: host.layout.lockFile.parentFolder)
     }
