@@ -108,7 +108,7 @@ extension ClusterAssessment {
     }
     for case .success(let observation) in asked { result.askedFromHere[observation.host] = observation }
     if comparingHashes {
-      let aligned = await aligningHashes(of: result.cluster(settings.spec))
+      let aligned = await aligningHashes(of: result.cluster(settings.spec), isFresh: true)
       for member in aligned.members { result.hashes[member.host] = member.hash }
     }
     return result
