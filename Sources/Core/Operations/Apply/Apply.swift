@@ -26,6 +26,5 @@ extension StageKind {
   static let founding = StageKind(
     .founding, "Create the cluster, all members together", done: "healthy", .startsEmptyMembers, .firstGoesAhead,
     .asksMembersForIDs)
-  static let hardening = StageKind(
-    .hardening, "Harden, one member at a time", done: "hardened, healthy", .changesOnlyNextStart)
+  static let hardening = StageKind(.hardening, "Harden, one member at a time", done: "hardened, healthy")
 }
