@@ -17,7 +17,8 @@ die() {
 
 say() { echo "bench: $*" >&2; }
 
-# build_all: release builds of what is measured and of what measures. QUORATE names another binary to measure.
+# build_all: the program that people install, and release builds of what measures it. QUORATE names another binary to
+# measure.
 build_all() {
   command -v swift >/dev/null || die "swift is not in PATH; sudo drops it: sudo env \"PATH=\$PATH\" Benchmarks/run"
   say "building"
@@ -29,8 +30,8 @@ build_all() {
   CERTIFICATES=$folder/certificate-benchmark SNAPSHOTS=$folder/snapshot-benchmark UPLOADS=$folder/upload-benchmark
   QUORATE=${QUORATE:-}
   [ -n "$QUORATE" ] || {
-    "$REPOSITORY/scripts/build" --configuration release --product quorate >&2
-    QUORATE=$folder/quorate
+    "$REPOSITORY/scripts/package" >&2
+    QUORATE=$REPOSITORY/.build/package/release/quorate
   }
   [ -x "$QUORATE" ] || die "$QUORATE cannot be run"
   # shellcheck disable=SC2154 # "run" sets it

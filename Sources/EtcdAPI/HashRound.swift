@@ -6,10 +6,23 @@ extension ClusterObservation {
   ///
   /// - Parameter clients: A client for each host's member, by host name.
   public func hashed(by clients: [String: any EtcdAccess]) async -> ClusterObservation {
+    await hashed(by: clients, isFresh: false)
+  }
+
+  /// The same, for an observation that may have just been made.
+  ///
+  /// - Parameter isFresh: Whether its revisions will do for the first round. That saves a connection to each member.
+  package func hashed(by clients: [String: any EtcdAccess], isFresh: Bool) async -> ClusterObservation {
     var observation = self
-    for _ in 0..<3 {
-      let statuses = await Self.answers(of: clients) { try? await $0.status() }
-      guard let revision = statuses.values.map(\.revision).min() else { return observation }
+    let known = members.filter { clients[$0.host] != nil }.compactMap(\.status?.revision)
+    for round in 0..<3 {
+      let revisions =
+        if round == 0, isFresh, known.count == clients.count {
+          known
+        } else {
+          Array(await Self.answers(of: clients) { try? await $0.status().revision }.values)
+        }
+      guard let revision = revisions.min() else { return observation }
       var answers = await Self.answers(of: clients) { await HashAnswer($0, revision: revision) }
       // If all history is compacted, older versions refuse the newest revision when asked by its number, but give its
       // hash if no number is given (etcd#14457).
@@ -21,7 +34,7 @@ extension ClusterObservation {
         observation.members[index].hash = hashes[observation.members[index].host]
       }
       let isOne = Set(hashes.values.map { [$0.compactRevision, $0.revision] }).count <= 1
-      if isOne, hashes.count == statuses.count { break }
+      if isOne, hashes.count == revisions.count { break }
     }
     return observation
   }

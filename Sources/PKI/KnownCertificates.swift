@@ -5,10 +5,27 @@ internal import Synchronization
 /// of them again after a change. OpenSSL 3 spends most of that time finding a decoder for the public key.
 final class KnownCertificates: Sendable {
   private struct State {
-    var parsed: [[UInt8]: ParsedCertificate] = [:]
-    /// The CAs of the last call, and the text that they were read from.
-    var authorities: [Certificate] = []
-    var authorityText: [UInt8] = []
+    private var read: [[UInt8]: [Certificate]] = [:]
+    private var parsed: [[UInt8]: ParsedCertificate] = [:]
+
+    /// The certificates in a text.
+    mutating func certificates(in text: [UInt8]) throws(PluginError) -> [Certificate] {
+      if let known = read[text] { return known }
+      let certificates = try Certificate.all(in: text)
+      guard KnownCertificates.isPublic(text), text.count <= 16_384 else { return certificates }
+      if read.count >= KnownCertificates.most { self = State() }
+      read[text] = certificates
+      return certificates
+    }
+
+    /// What the first certificate in a text says.
+    mutating func first(in text: [UInt8]) throws(PluginError) -> ParsedCertificate {
+      if let known = parsed[text] { return known }
+      // There is at least one, or reading has failed.
+      let first = try certificates(in: text)[0].parsed()
+      if read[text] != nil { parsed[text] = first }
+      return first
+    }
   }
 
   private static let most = 128
@@ -16,27 +33,17 @@ final class KnownCertificates: Sendable {
 
   /// What a certificate says.
   func parsed(_ text: [UInt8]) throws(PluginError) -> ParsedCertificate {
-    if let known = state.withLock({ $0.parsed[text] }) { return known }
-    let parsed = try Certificate.first(in: text).parsed()
-    guard Self.isPublic(text), text.count <= 16_384 else { return parsed }
-    state.withLock { state in
-      if state.parsed.count >= Self.most { state.parsed = [:] }
-      state.parsed[text] = parsed
-    }
-    return parsed
+    try state.withLock { (state) throws(PluginError) in try state.first(in: text) }
   }
 
   /// Whether a CA issued a certificate, directly or through the intermediates that follow it in the same text. If the
   /// text has several CAs, any of them counts.
   func isIssued(_ certificate: [UInt8], by authority: [UInt8]) -> Bool {
     state.withLock { state in
-      // No text is kept of a CA that came with its key, so an empty one matches nothing.
-      if authority.isEmpty || state.authorityText != authority {
-        state.authorities = (try? Certificate.all(in: authority)) ?? []
-        state.authorityText = Self.isPublic(authority) ? authority : []
-      }
-      guard let certificates = try? Certificate.all(in: certificate) else { return false }
-      return state.authorities.contains { Self.isIssued(certificates, by: $0) }
+      guard let authorities = try? state.certificates(in: authority),
+        let certificates = try? state.certificates(in: certificate)
+      else { return false }
+      return authorities.contains { Self.isIssued(certificates, by: $0) }
     }
   }
 

@@ -66,9 +66,25 @@ import Testing
     #expect(HashComparison(await observation.hashed(by: members)) == .equal(hash: 7, revision: 18))
   }
 
+  @Test func `The revisions of a survey that has just ended are not asked for again`() async {
+    var fresh = observation
+    for index in fresh.members.indices { fresh.members[index].status?.revision = Int64(11 + index) }
+    let members = ["infra0": Hashed(1, revision: 20), "infra1": Hashed(2, revision: 18)]
+    #expect(HashComparison(await fresh.hashed(by: members, isFresh: true)) == .equal(hash: 7, revision: 11))
+  }
+
+  @Test func `Members are asked for their revisions if those of the survey were compacted since`() async {
+    var fresh = observation
+    for index in fresh.members.indices { fresh.members[index].status?.revision = 11 }
+    let members = [
+      "infra0": Hashed(1, revision: 20, compacted: 15), "infra1": Hashed(2, revision: 18, compacted: 15),
+    ]
+    #expect(HashComparison(await fresh.hashed(by: members, isFresh: true)) == .equal(hash: 7, revision: 18))
+  }
+
   @Test
   func
-    `Where all history is compacted, members are compared at the newest revision, which older ones refuse by number`()
+    `If all history is compacted, members are compared at the newest revision, which older ones refuse by number`()
     async
   {
     let members = [

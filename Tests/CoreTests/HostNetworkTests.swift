@@ -102,6 +102,14 @@ import Testing
     #expect(found.map(\.code) == ["host.address-missing"])
   }
 
+  @Test func `Hosts are asked for their network unless all members are on loopback`() {
+    let here = ["a", "b"].map { HostSpec(name: $0, address: .loopbackV4) }
+    let there = HostSpec(name: "c", address: IPAddress("10.0.0.3") ?? .loopbackV4)
+    #expect(HostNetwork.probes(for: here[0], among: here).isEmpty)
+    #expect(HostNetwork.probes(for: here[0], among: here + [there]).count == 1)
+    #expect(HostNetwork.probes(for: there, among: here).count == 1)
+  }
+
   @Test func `A host without iproute2 still reports its addresses and the one it sends from`() async throws {
     // The test's own peer. Nothing is sent to it.
     let peer = socket(AF_INET, Int32(SOCK_DGRAM.rawValue), 0)

@@ -45,6 +45,11 @@ public struct IPAddress: Sendable, Hashable, CustomStringConvertible {
   /// Whether it is the unspecified address (0.0.0.0 or ::).
   public var isUnspecified: Bool { bytes.allSatisfy { $0 == 0 } }
 
+  /// The IPv4 address for `::ffff:a.b.c.d`, which is how an IPv6 socket shows one; any other address as it is.
+  var unmapped: IPAddress {
+    bytes.starts(with: [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 255, 255]) ? IPAddress(unchecked: Array(bytes[12...])) : self
+  }
+
   /// The address in its canonical form (RFC 5952), without brackets.
   public var description: String {
     var buffer = [CChar](repeating: 0, count: Int(INET6_ADDRSTRLEN))

@@ -52,17 +52,6 @@ package enum SocketTable {
       }
       for shift in [0, 8, 16, 24] { bytes.append(UInt8(truncatingIfNeeded: word >> UInt32(shift))) }
     }
-    // ::ffff:a.b.c.d is a listener on an IPv4 address.
-    if bytes.count == 16, bytes[0..<10].allSatisfy({ $0 == 0 }), bytes[10] == 255, bytes[11] == 255 {
-      bytes = Array(bytes[12...])
-    }
-    return IPAddress(bytes: bytes)
-  }
-}
-
-extension ProbeAnswers {
-  /// The addresses and ports with a listener, from `/proc/net/tcp` and `/proc/net/tcp6`, if those were asked for.
-  public var listeners: [NetworkEndpoint] {
-    ["/proc/net/tcp", "/proc/net/tcp6"].flatMap { SocketTable.listeners(in: file($0).text ?? "") }
+    return IPAddress(bytes: bytes)?.unmapped
   }
 }

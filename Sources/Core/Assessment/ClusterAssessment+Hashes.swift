@@ -1,6 +1,8 @@
 extension ClusterAssessment {
   /// Asks every member for its hash up to one revision that all of them have, if those that are known say nothing.
-  func aligningHashes(of observation: ClusterObservation) async -> ClusterObservation {
+  ///
+  /// - Parameter isFresh: Whether the observation has just been made, so that its revisions will do.
+  func aligningHashes(of observation: ClusterObservation, isFresh: Bool = false) async -> ClusterObservation {
     let answering = observation.members.filter { $0.status != nil }
     // Those of different versions say nothing at any revision (etcd#18274).
     guard answering.count > 1, Set(answering.map(\.version)).count == 1,
@@ -16,7 +18,7 @@ extension ClusterAssessment {
       }
     }
     for (host, client) in zip(hosts, made) { if case .success(let client) = client { clients[host.name] = client } }
-    let aligned = await observation.hashed(by: clients)
+    let aligned = await observation.hashed(by: clients, isFresh: isFresh)
     for client in clients.values { await client.close() }
     return aligned
   }

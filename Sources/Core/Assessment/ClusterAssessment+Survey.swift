@@ -67,7 +67,7 @@ extension ClusterAssessment {
         + (try await settings.plugins.manifestWriter.probes(for: context))
       let probes =
         CoreProbes.probes(for: host)
-        + [HostNetwork.probe(peers: settings.spec.hosts.filter { $0.name != host.name }.map(\.address))]
+        + HostNetwork.probes(for: host, among: settings.spec.hosts)
         + asked + asked.foldersOfFiles + (comparingHashes ? EtcdSurvey.hashProbes(for: host) : [])
       surveys[host.name] = Survey(probes, versionsIn: host.layout.lockFile.parentFolder)
     }
@@ -108,7 +108,7 @@ extension ClusterAssessment {
     }
     for case .success(let observation) in asked { result.askedFromHere[observation.host] = observation }
     if comparingHashes {
-      let aligned = await aligningHashes(of: result.cluster(settings.spec))
+      let aligned = await aligningHashes(of: result.cluster(settings.spec), isFresh: true)
       for member in aligned.members { result.hashes[member.host] = member.hash }
     }
     return result

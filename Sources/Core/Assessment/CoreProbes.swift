@@ -21,7 +21,7 @@ enum CoreProbes {
           ],
           timeoutSeconds: 5)),
       .file(path: machineIDPath, limit: 256), .file(path: ProbeAnswers.askingFolder, limit: 0),
-      .file(path: "/proc/net/tcp", limit: 1 << 20), .file(path: "/proc/net/tcp6", limit: 1 << 20),
+      TCPSockets.probe,
       .file(path: layout.kubernetesFolder, limit: 0), .file(path: layout.pkiFolder, limit: 0),
       .file(path: layout.etcdPKIFolder, limit: 0), .file(path: layout.manifestsFolder, limit: 0),
       .file(path: layout.quorateFolder, limit: 0), .file(path: layout.pendingFolder, limit: 0),

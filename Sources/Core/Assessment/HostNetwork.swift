@@ -9,6 +9,12 @@ struct HostNetwork: Sendable, Hashable {
 
   private static let id = "core.network"
 
+  /// The question for a host; none if all members are on loopback, where every address is there and is its own source.
+  static func probes(for host: HostSpec, among hosts: [HostSpec]) -> [Probe] {
+    let peers = hosts.filter { $0.name != host.name }.map(\.address)
+    return (peers + [host.address]).allSatisfy(\.isLoopback) ? [] : [probe(peers: peers)]
+  }
+
   /// The question. The texts are constants, the port and the peers are arguments.
   ///
   /// - Parameter port: Any port of the peers. Nothing is sent to it.

@@ -15,11 +15,7 @@ struct PeerSight {
   /// Matches the two ends of each connection: one host's remote end is the other's local end. If only the port
   /// matches, the address was translated on the way.
   init(hosts: [HostSpec], observed: [String: ObservedHost]) {
-    let connections = observed.mapValues { host in
-      ["/proc/net/tcp", "/proc/net/tcp6"].flatMap {
-        SocketTable.connections(in: host.answers.file($0).text ?? "")
-      }
-    }
+    let connections = observed.mapValues { TCPSockets($0.answers)?.connections ?? [] }
     for from in hosts {
       var seen: Set<Sight> = []
       for to in hosts where to.name != from.name {

@@ -8,8 +8,10 @@ extension PlanExecution {
 
   /// Asks the gate, and asks again if waiting alone may open it, until it is open, its time is up,
   /// or the user wants to stop.
+  ///
+  /// - Parameter seen: What the members answered before, if that will do for the first judgement.
   func gateOpens(
-    for target: String, _ rule: GateRule, _ stage: Stage.ID
+    for target: String, _ rule: GateRule, _ stage: Stage.ID, seen: ClusterObservation? = nil
   ) async -> (verdict: GateVerdict, observation: ClusterObservation) {
     var revived: Set<String> = []
     var gate = HealthGate(
@@ -19,8 +21,9 @@ extension PlanExecution {
     var told: GateVerdict?
     var wasClosed = false
     var openSince: ContinuousClock.Instant?
+    var seen = seen
     while true {
-      let observation = await observe()
+      let observation = if let earlier = seen.take() { earlier } else { await observe() }
       await revive(observation, in: stage, &revived)
       let verdict = gate.judge(observation)
       if verdict != told {
@@ -44,12 +47,12 @@ extension PlanExecution {
 
   /// The same for a host's steps: if none of them can stop its member, there is no downtime to accept.
   func gateOpens(
-    for host: HostSteps, _ rule: GateRule, _ stage: Stage.ID
+    for host: HostSteps, _ rule: GateRule, _ stage: Stage.ID, seen: ClusterObservation? = nil
   ) async -> (verdict: GateVerdict, observation: ClusterObservation) {
     var rule = rule
     // A saved plan may be carried out on other terms than it was made.
     if settings.acceptsDowntime || !host.steps.contains(where: \.mayStopMember) { rule.acceptsDowntime = true }
-    return await gateOpens(for: host.host, rule, stage)
+    return await gateOpens(for: host.host, rule, stage, seen: seen)
   }
 
   /// Asks the gate again at a host's turn, after a command of the user's: it may take minutes, and another member can fail
@@ -94,6 +97,15 @@ extension PlanExecution {
     } catch {
       settings.report(.leaderStays(stage, host: host, why: error.why))
     }
+  }
+}
+
+extension Stage {
+  /// Whether the members must be asked again before the turn of a host. Their last answers do only if neither that turn
+  /// nor the one before it can disturb a member.
+  func asksMembers(before turn: Int) -> Bool {
+    turn == 0 || !rules.contains(.changesOnlyNextStart)
+      || hosts[(turn - 1)...turn].contains { $0.steps.contains(where: \.mayStopMember) }
   }
 }
 

@@ -280,13 +280,15 @@ struct PlanExecution: Sendable {
   }
 
   private func oneAtATime(_ stage: Stage, _ rule: GateRule, _ result: inout StageResult) async {
+    var seen: ClusterObservation?
     for (index, host) in stage.hosts.enumerated() {
       if stop.isRequested {
         result.isStopped = true
         result.untouched = stage.hosts[index...].map(\.host)
         return
       }
-      let others = await gateOpens(for: host, rule, stage.id)
+      let others = await gateOpens(for: host, rule, stage.id, seen: stage.asksMembers(before: index) ? nil : seen)
+      seen = others.observation
       guard others.verdict.isOpen, !stop.isRequested else {
         if stop.isRequested {
           result.isStopped = true

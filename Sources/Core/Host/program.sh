@@ -574,6 +574,7 @@ END
         fi
       }
       while :; do
+        pause=0.05
         [ -z "$lock" ] || { read -r note <"$lock.holder" && [ "$note" = "$holder" ]; } 2>/dev/null || exit 3
         if ask /health; then
           body=
@@ -586,17 +587,19 @@ END
             # A change that means nothing to the kubelet (a comment in a manifest) restarts nothing. It looks at a
             # changed file at once, and at all of them every 20 seconds; a pod has 30 seconds to end.
             [ "$unchanged" = never ] || [ "$SECONDS" -lt "$unchanged" ] || exit 0
-            last="the member was not restarted" ;;
+            # Telling instances apart starts several programs, and the new one needs longer than this to start.
+            last="the member was not restarted" pause=0.25 ;;
           *) last="the member says: $body" ;;
           esac
         elif [ "${#failure[@]}" -gt 0 ] && [ "$SECONDS" -ge "$look" ]; then
-          # Said twice: the first time it may still be about the start before.
+          # Said twice: the first time it may still be about the start before. Asking takes a host a twentieth of a second.
           why=
           IFS= read -r why < <(QUORATE_SECONDS=$((SECONDS + 1)) timeout 10 "${failure[@]}" 2>/dev/null </dev/null)
           [ -z "$why" ] || [ -z "$hopeless" ] || { echo "$why"; exit 4; }
-          hopeless=$why look=$((SECONDS + 1))
+          hopeless=$why look=$((SECONDS + 3))
+          [ -z "$why" ] || look=$((SECONDS + 1))
         fi
-        read -r -t 0.05 -u "${silence:-0}" || [ "$?" -gt 128 ] || sleep 0.05
+        read -r -t "$pause" -u "${silence:-0}" || [ "$?" -gt 128 ] || sleep "$pause"
       done' "$host" "$port" "$before" "$instance" "$well" "$unchanged" "$@" </dev/null 2>/dev/null; echo "|$?")
     [ "${output##*|}" != 3 ] || failed "this run no longer holds the lock"
     [ "${output##*|}" != 4 ] || failed "the member does not come up: ${output%|*}"

@@ -42,6 +42,9 @@ public enum StageRule: String, Sendable, Codable, Hashable {
   case goesOnAfterFailure
   /// Its large files come from the run's supply of programs, and are staged beside their places.
   case bringsPrograms
+  /// Its files only decide how a member starts the next time. So a turn that restarts nothing leaves the members as they
+  /// were.
+  case changesOnlyNextStart
 }
 
 /// What stages of one id are, in whatever plan they stand.

@@ -71,9 +71,7 @@ struct KubeletHost {
       .file(path: containerdFile, limit: 65_536), .file(path: cgroupV2File, limit: 0),
       .file(path: swapFile, limit: 65_536), .folder(path: layout.manifestsFolder),
     ]
-    probes += [
-      .file(path: "/proc/net/tcp", limit: 1 << 20), .file(path: "/proc/net/tcp6", limit: 1 << 20),
-    ]
+    probes.append(TCPSockets.probe)
     probes += MemberPod(member).probes
     for path in KubeletFiles.paths(layout) { probes.append(.file(path: path, limit: 65_536)) }
     if settings.kubelet == nil {

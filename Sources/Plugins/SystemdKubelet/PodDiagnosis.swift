@@ -60,6 +60,9 @@ struct PodDiagnosis {
     + "case $s in *Job=[1-9]*) exit 0 ;; *ActiveState=failed* | *ActiveState=inactive*) "
     + "echo \"nothing runs it: kubelet.service does not run\"; exit ;; *SubState=auto-restart*) "
     + "[ \"$(count \"Main process exited\")\" -lt 3 ] || echo \"kubelet.service does not stay up\"; exit ;; esac; "
+    // Every finding below needs one of these. Most journals have none, and each search starts a program.
+    + "case $j in *\"restarting failed container=etcd\"* | *\"rror syncing pod\"* | *\"ocess manifest file\"*) ;; "
+    + "*) exit 0 ;; esac; "
     + "waits=$(printf \"%s\\n\" \"$j\" | grep -oE -e \"back-off [0-9ms]+ restarting failed container=etcd\" | sort -u); "
     + "n=1; [ -z \"$waits\" ] || ! { tail -qn 5 /var/log/pods/*_etcd-*/etcd/*.log 2>/dev/null; "
     + "\(containerText); } | grep -q \"address already in use\" || n=2; "

@@ -26,5 +26,6 @@ extension StageKind {
   static let founding = StageKind(
     .founding, "Create the cluster, all members together", done: "healthy", .startsEmptyMembers, .firstGoesAhead,
     .asksMembersForIDs)
-  static let hardening = StageKind(.hardening, "Harden, one member at a time", done: "hardened, healthy")
+  static let hardening = StageKind(
+    .hardening, "Harden, one member at a time", done: "hardened, healthy", .changesOnlyNextStart)
 }

@@ -185,9 +185,8 @@ struct ApplyPlanner {
   private var isStopped: Bool {
     let silent = input.hosts.count { host in
       let ports = [host.host.ports.client, host.host.ports.peer, host.host.ports.metrics]
-      // It has a line with titles at least.
-      let isRead = host.observed.answers.file("/proc/net/tcp").text?.isEmpty == false
-      return isRead && !host.observed.listeners.contains { ports.contains($0.port) }
+      guard let sockets = TCPSockets(host.observed.answers) else { return false }
+      return !sockets.listeners.contains { ports.contains($0.port) }
     }
     let count = input.spec.hosts.count
     return input.hosts.count == count && !input.hosts.contains(where: \.isHealthy)
