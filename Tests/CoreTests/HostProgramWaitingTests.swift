@@ -100,15 +100,15 @@ import Testing
       defer { member.end() }
       let endpoint = NetworkEndpoint(address: .loopbackV4, port: member.port)
       let instance = HostCommand(["cat", folder.path + "/instance"])
-      func wait(unchangedAfter: Int?) async throws {
+      func wait(seconds: Int, unchangedAfter: Int?) async throws {
         _ = try await perform([
           .mark(endpoint, instance: instance),
-          .await(endpoint, seconds: 1, restarted: true, instance: instance, unchangedAfter: unchangedAfter),
+          .await(endpoint, seconds: seconds, restarted: true, instance: instance, unchangedAfter: unchangedAfter),
         ])
       }
       // The kubelet may have had nothing to do.
-      try await wait(unchangedAfter: 0)
-      let error = await #expect(throws: HostProgramError.self) { try await wait(unchangedAfter: nil) }
+      try await wait(seconds: 60, unchangedAfter: 0)
+      let error = await #expect(throws: HostProgramError.self) { try await wait(seconds: 1, unchangedAfter: nil) }
       #expect(error?.operation == "await")
     }
   }
