@@ -57,12 +57,6 @@ public enum EtcdSurvey {
   private static let alarm = "/v3/maintenance/alarm"
   private static let calls = [(list, "{}"), (status, "{}"), (alarm, #"{"action":"GET"}"#)]
 
-  /// The request that returns a started member's own ids.
-  package static func identityProbe(for host: HostSpec) -> EtcdProbe? {
-    for case .etcd(id(list), let probe) in probes(for: host) { return probe }
-    return nil
-  }
-
   /// Whether the host runs a member but could not ask its client endpoint: it has no program that can, the JSON
   /// gateway accepts no calls, or the program got no answer. The member must then be asked from the operator's side.
   package static func isUnanswerable(_ answers: ProbeAnswers) -> Bool {

@@ -1,3 +1,4 @@
+import Foundation
 import Testing
 
 @testable import QuorateCore
@@ -82,25 +83,47 @@ import Testing
   @Test func `A member that restarts during founding is asked for its id again`() async throws {
     try await TemporaryFolder.with { folder in
       try folder.write("list", EtcdGatewayTests.list, mode: 0o644)
-      try await folder.writeProgram(
-        "curl",
-        #"""
-        #!/bin/sh
-        # Nobody answers the first two questions.
-        cd "${0%/*}"
-        echo >>asked
-        [ "$(wc -l <asked)" -gt 2 ] || { printf '\n#000\n'; exit 7; }
-        cat list
-        printf '\n#200\n'
-        """#)
+      try await folder.writeProgram("curl", "#!/bin/sh\n" + Self.answering)
       let run = try TrialRun(in: folder, programs: folder.path)
-      let steps = HostSteps(
-        host: "infra0", steps: [.makeFolder(path: folder.path + "/data", mode: 0o700, owner: nil)])
-      let result = try await run.execution.runSteps(of: steps, .founding, SlotValues()).get()
-      #expect(result.slots.holds(Slot.record(of: "infra0")))
-      #expect(try folder.read("asked").count == 3)
+      let gone = ObservedClusters(states: [.down, .healthy, .healthy]).observation
+      try #require(gone["infra0"]?.memberList == nil)
+      let identified = try await run.execution.identify("infra0", in: .hardening, seen: gone)
+      #expect(identified.slots.holds(Slot.record(of: "infra0")))
+      #expect(identified.observation["infra0"]?.memberList != nil)
     }
   }
+
+  @Test func `The answers that the gate has seen are enough for a member's ids`() async throws {
+    try await TemporaryFolder.with { folder in
+      try await folder.writeProgram("curl", "#!/bin/sh\n: >\"${0%/*}/asked\"\n")
+      let run = try TrialRun(in: folder, programs: folder.path)
+      let seen = ObservedClusters(states: [.healthy, .healthy, .healthy]).observation
+      let identified = try await run.execution.identify("infra1", in: .hardening, seen: seen)
+      #expect(identified.slots.holds(Slot.record(of: "infra1")))
+      #expect(!FileManager.default.fileExists(atPath: folder.path + "/asked"))
+    }
+  }
+
+  @Test func `A member that never returns its ids is named, with the reason`() async throws {
+    try await TemporaryFolder.with { folder in
+      let run = try TrialRun(in: folder)
+      // Otherwise it would be asked for a minute.
+      run.execution.stop.request()
+      let gone = ObservedClusters(states: [.down, .healthy, .healthy]).observation
+      let failure = await #expect(throws: RunFailure.self) {
+        try await run.execution.identify("infra0", in: .hardening, seen: gone)
+      }
+      #expect(failure?.code == "etcd.no-answer")
+      #expect(failure?.host == "infra0")
+      #expect(failure?.why == gone["infra0"]?.health.reason)
+    }
+  }
+
+  /// What a curl prints that has asked for the member list, the status, the alarms and the health.
+  private static let answering = #"""
+    cat "${0%/*}/list"
+    printf '\n#200\n{}\n#200\n{}\n#200\n{"health":"true"}\n#200\n'
+    """#
 
   @Test func `root's curlrc does not affect calls to a member`() async throws {
     try await TemporaryFolder.with { folder in
@@ -111,14 +134,10 @@ import Testing
         #!/bin/sh
         # curl leaves its configuration files alone where -q comes first (curl.1); `include` there would print headers.
         [ "$1" = -q ] || printf 'HTTP/2 200\n\n'
-        cat "${0%/*}/list"
-        printf '\n#200\n'
+        \#(Self.answering)
         """#)
       let run = try TrialRun(in: folder, programs: folder.path)
-      let steps = HostSteps(
-        host: "infra0", steps: [.makeFolder(path: folder.path + "/data", mode: 0o700, owner: nil)])
-      let result = try await run.execution.runSteps(of: steps, .founding, SlotValues()).get()
-      #expect(result.slots.holds(Slot.record(of: "infra0")))
+      #expect(await run.execution.observe()["infra0"]?.memberList != nil)
     }
   }
 

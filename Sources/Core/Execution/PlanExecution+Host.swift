@@ -87,8 +87,6 @@ extension PlanExecution {
     do {
       // The user's commands after a host's own steps have a program of their own.
       let isOwn = steps.contains { !$0.isCommand }
-      // A started member alone knows its ids; it is asked in the same program.
-      let asks = isOwn && holds(.asksMembersForIDs, in: stage) ? EtcdSurvey.identityProbe(for: session.host) : nil
       let files = try await suppliedFiles(for: steps, stage, besides: slots)
       let watching = files.watch { settings.report(.programsSent(host: host, sent: $0, total: $1)) }
       defer {
@@ -98,22 +96,12 @@ extension PlanExecution {
       var known = slots
       known.merge(files.slots)
       let program = try StepCompiler(
-        steps, stage: stage, host: session.host, holder: settings.holder, slots: known, asks: asks.map { [$0] } ?? [],
+        steps, stage: stage, host: session.host, holder: settings.holder, slots: known,
         despiteAlarms: plan.clearsAlarms(by: stage), keepsStaged: isOwn && holds(.replacesPairsInUse, in: stage),
         failure: plan.diagnoses?[host]?.failure)
       do {
         let replies = try await perform(program, steps, on: session, sending: files.total)
-        var own = output(of: steps, on: host, stage, program, replies)
-        if let asks {
-          var reply = replies.last
-          // A kubelet may start a pod once more that it has just started: its member was healthy, and is gone for a moment.
-          for _ in 0..<3 where reply.isUnanswered {
-            let awaiting = program.operations.filter { if case .await = $0 { true } else { false } }
-            let again = try? await session.perform(awaiting + [.etcd([asks])], timeoutSeconds: steps.programSeconds)
-            reply = again?.replies.last ?? reply
-          }
-          try await fillRecord(&own.slots, session, stage, reply)
-        }
+        let own = output(of: steps, on: host, stage, program, replies)
         try await seeServed(program.operations, replies, stage, session)
         return .success(own)
       } catch let error as HostProgramError {
@@ -175,47 +163,6 @@ extension PlanExecution {
       if let name = command.hook, !written.isEmpty { result.outputs[name] = written }
     }
     return result
-  }
-
-  private func fillRecord(_ slots: inout SlotValues, _ session: HostSession, _ stage: Stage.ID, _ reply: HostReply?)
-    async throws
-  {
-    let host = session.host
-    let list: EtcdMemberList
-    switch reply {
-    // The JSON gateway takes no calls: it is switched off.
-    case .etcd(let answers)? where answers.first.map { $0.status == 400 || $0.status == 404 } == true:
-      list = try await MemberAccess(makeClient: settings.etcdClients).call(session) {
-        try await $0.memberList(linearizable: false)
-      }
-    case .etcd(let answers)?:
-      guard let answer = answers.first, answer.status == 200, let read = try? EtcdGateway.memberList(answer.body) else {
-        let status = answers.first?.status ?? 0
-        throw RunFailure(
-          host: host.name, stage: stage, code: "etcd.no-answer",
-          what: "\(host.name)'s member did not return the member list",
-          why: status == 0 ? "nothing answered on \(host.clientURL)" : "it answered with HTTP status \(status)",
-          fix: "look at etcd's log on the host")
-      }
-      list = read
-    case .unavailable?:
-      guard let asked = try await MemberAccess(makeClient: settings.etcdClients).observe(session).memberList else {
-        throw RunFailure(
-          host: host.name, stage: stage, code: "etcd.no-answer",
-          what: "\(host.name)'s member did not return the member list",
-          why: "it was asked from this machine, because the host has neither curl nor openssl",
-          fix: "look at etcd's log on the host")
-      }
-      list = asked
-    default: return
-    }
-    var record = MemberRecord(
-      cluster: plan.spec.name, member: host.name, token: plan.token, clusterID: "\(list.header.clusterID)",
-      memberID: "\(list.header.memberID)", serviceManager: plan.spec.serviceManager.plugin,
-      validitySeconds: plan.spec.certificates.validitySeconds)
-    let written = plan.writtenRecord(of: host.name)
-    (record.madeFolders, record.formerClusters) = (written?.madeFolders, written?.formerClusters)
-    slots.set(Slot.record(of: host.name), record.json)
   }
 
   private static func fix(_ error: HostProgramError) -> String {
@@ -325,12 +272,5 @@ extension HostSteps {
       }
     }
     return segments
-  }
-}
-
-extension HostReply? {
-  /// Whether etcd was asked, and none answered.
-  fileprivate var isUnanswered: Bool {
-    if case .etcd(let answers)? = self { answers.allSatisfy { $0.status == 0 } } else { false }
   }
 }

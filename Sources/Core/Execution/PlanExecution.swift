@@ -287,7 +287,19 @@ struct PlanExecution: Sendable {
         result.untouched = stage.hosts[index...].map(\.host)
         return
       }
-      let others = await gateOpens(for: host, rule, stage.id, seen: stage.asksMembers(before: index) ? nil : seen)
+      if stage.asksMembers(before: index) { seen = nil }
+      if lacksIDs(host, result.slots) {
+        do {
+          let identified = try await identify(host.host, in: stage.id, seen: seen)
+          result.slots.merge(identified.slots)
+          seen = identified.observation
+        } catch {
+          if stop.isRequested { result.isStopped = true } else { result.failures.append(error) }
+          result.untouched = stage.hosts[index...].map(\.host)
+          return
+        }
+      }
+      let others = await gateOpens(for: host, rule, stage.id, seen: seen)
       seen = others.observation
       guard others.verdict.isOpen, !stop.isRequested else {
         if stop.isRequested {

@@ -23,7 +23,6 @@ struct StepCompiler {
   ///
   /// - Parameters:
   ///   - holder: Who holds the lock; the program checks that this is still true.
-  ///   - asks: What the member is asked at the end.
   ///   - despiteAlarms: Whether there may be an alarm meanwhile, so that no member is healthy: a member that answers
   ///     is enough then.
   ///   - keepsStaged: Whether staged copies stay until the member shows them; false if none of the files is for the
@@ -32,7 +31,7 @@ struct StepCompiler {
   ///     (``MemberDiagnosis/failure``).
   /// - Throws: ``RunFailure`` when a slot is empty.
   init(
-    _ steps: [Step], stage: Stage.ID, host: HostSpec, holder: String, slots: SlotValues, asks: [EtcdProbe] = [],
+    _ steps: [Step], stage: Stage.ID, host: HostSpec, holder: String, slots: SlotValues,
     despiteAlarms: Bool = false, keepsStaged: Bool? = nil, failure: HostCommand? = nil
   ) throws(RunFailure) {
     layout = host.layout
@@ -82,7 +81,6 @@ struct StepCompiler {
     }
     try flush()
     if self.keepsStaged { add(.discard(stage: layout.stagingFolder(of: stage), onlyIfSeen: true)) }
-    if !asks.isEmpty { add(.etcd(asks)) }
   }
 
   private mutating func add(_ operation: HostOperation, _ step: Int? = nil) {

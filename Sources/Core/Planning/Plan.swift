@@ -172,3 +172,8 @@ public enum Slot {
   /// The completed record of a member.
   public static func record(of host: String) -> String { "\(host)/member.json" }
 }
+
+extension Plan {
+  /// Whether it founds the cluster.
+  package var foundsCluster: Bool { stages.contains { $0.rules.contains(.asksMembersForIDs) } }
+}

@@ -32,7 +32,7 @@ public enum StageRule: String, Sendable, Codable, Hashable {
   case togetherOnlyWhileDown
   /// The first host begins a moment before the others.
   case firstGoesAhead
-  /// Each member is asked for its ids when it has started.
+  /// It founds the cluster, so its members get their ids in it. Each is asked for them before its record is written.
   case asksMembersForIDs
   /// It can do nothing without its certificates, and what comes before it is done for it alone: the issuer is asked first.
   case asksIssuerFirst

@@ -1,0 +1,47 @@
+/// The ids of a founded member, for its host's record. They are in the answer that the gate needs anyway.
+extension PlanExecution {
+  /// How long a member that was healthy may take to answer again: a kubelet may restart a pod that it has just started.
+  private static let identityPatience = Duration.seconds(60)
+
+  /// Whether a host's steps write a record whose ids are not known yet.
+  func lacksIDs(_ host: HostSteps, _ slots: SlotValues) -> Bool {
+    let record = Slot.record(of: host.host)
+    return plan.foundsCluster && !slots.holds(record)
+      && host.steps.contains { step in
+        if case .write(let change) = step, case .slot(record) = change.file.content { true } else { false }
+      }
+  }
+
+  /// Asks all members, until the one on a host returns the member list. Its header has that member's ids.
+  ///
+  /// - Parameter seen: What the members answered before, if that is recent enough.
+  /// - Returns: The host's record in its slot, and the answers that it was made from.
+  func identify(
+    _ host: String, in stage: Stage.ID, seen: ClusterObservation?
+  ) async throws(RunFailure) -> (slots: SlotValues, observation: ClusterObservation) {
+    let deadline = ContinuousClock.now + Self.identityPatience
+    var observation = if let seen { seen } else { await observe() }
+    while true {
+      let member = observation[host]
+      if let header = member?.memberList?.header {
+        var record = MemberRecord(
+          cluster: plan.spec.name, member: host, token: plan.token, clusterID: "\(header.clusterID)",
+          memberID: "\(header.memberID)", serviceManager: plan.spec.serviceManager.plugin,
+          validitySeconds: plan.spec.certificates.validitySeconds)
+        let written = plan.writtenRecord(of: host)
+        (record.madeFolders, record.formerClusters) = (written?.madeFolders, written?.formerClusters)
+        var slots = SlotValues()
+        slots.set(Slot.record(of: host), record.json)
+        return (slots, observation)
+      }
+      guard ContinuousClock.now < deadline, !stop.isRequested, (try? await Task.sleep(for: .milliseconds(250))) != nil
+      else {
+        throw RunFailure(
+          host: host, stage: stage, code: "etcd.no-answer", what: "\(host)'s member did not return the member list",
+          why: member?.silence ?? member?.health.reason ?? "it is healthy, but nothing answered at its client URL",
+          fix: "look at etcd's log on the host, then run the same command again")
+      }
+      observation = await observe()
+    }
+  }
+}
