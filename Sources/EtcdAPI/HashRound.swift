@@ -1,4 +1,8 @@
 extension ClusterObservation {
+  /// Whether every member says that no key was ever written. A store begins at revision 1 (etcd
+  /// `server/storage/mvcc/kvstore.go`).
+  package var isUnwritten: Bool { members.allSatisfy { $0.status?.revision == 1 } }
+
   /// This observation with the hash of every member, all at one revision: the lowest that any of them has.
   ///
   /// If there is a compaction between two answers, they cannot be compared, and all members are asked again, at most
