@@ -12,7 +12,7 @@
 # Values are read as data and used as "$1"; none becomes part of this text. Needs: sh, coreutils; flock (util-linux)
 # for changes; bash for HTTP; curl or openssl to talk to etcd.
 #
-# shellcheck shell=sh disable=SC2015,SC2016,SC2086,SC2154,SC3013
+# shellcheck shell=sh disable=SC2015,SC2016,SC2086,SC2154,SC3013,SC3067
 umask 077
 LC_ALL=C
 PATH="$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
@@ -49,6 +49,8 @@ ours() {
 # PATH OWNER: whether what this program has just made is the owner's already. What the first thing says holds for all, except in
 # folders that pass on their group.
 belongs() {
+  # The kernel's own files are root's, and the shell can compare with them without starting a program.
+  [ -n "$self" ] || ! [ -O /proc/version ] || ! [ -G /proc/version ] || [ "$2" != root:root ] || self=$2
   [ "$2" = - ] || { [ ! -g "${1%/*}/" ] && [ "${self:=$(stat -c %U:%G -- "$1")}" = "$2" ]; }
 }
 # Moves staged files into a folder, under the names that they have.
@@ -96,6 +98,8 @@ several='
   set -f
   apart=$1 folder=$2
   shift 2
+  # Programs in Go that only answer a question need less time with one thread and fewer garbage collections.
+  export GOMAXPROCS=1 GOGC=1000
   kept() { IFS= read -r line && [ "$line" = "$seen" ] && while IFS= read -r line; do printf "%s\n" "$line"; done; }
   # TEXT NAME ARGUMENT...: runs a text as "sh -c" does, but in a copy of this shell.
   inside() (
@@ -557,6 +561,8 @@ END
       trap "" PIPE
       last="nothing listens on $0 port $1"
       trap "echo \"\$last\"; exit 1" TERM
+      set -f
+      printf -v nl "\n"
       host=$0 port=$1 before=$2 was=$3 well=$4 unchanged=$5 count=$6
       shift 6
       instance=("${@:1:count}") failure=("${@:count + 1}") hopeless= look=2
@@ -566,7 +572,9 @@ END
       # may be there any more: a kubelet may start the old pod once again beside the new one.
       isanother() {
         if [ -n "$was" ]; then
-          now=$("${instance[@]}" 2>/dev/null </dev/null) && [ -n "$now" ] && ! grep -qxF -e "$was" <<<"$now"
+          now=$("${instance[@]}" 2>/dev/null </dev/null) && [ -n "$now" ] || return 1
+          local IFS=$nl one
+          for one in $was; do [[ $nl$now$nl != *"$nl$one$nl"* ]] || return 1; done
         else
           ask /metrics && now=$(grep -m 1 "^process_start_time_seconds" <&3)
           exec 3>&-
@@ -598,6 +606,9 @@ END
           [ -z "$why" ] || [ -z "$hopeless" ] || { echo "$why"; exit 4; }
           hopeless=$why look=$((SECONDS + 3))
           [ -z "$why" ] || look=$((SECONDS + 1))
+        elif [ "$SECONDS" -ge 3 ]; then
+          # A start that takes this long is waiting for something else, such as a kubelet.
+          pause=0.25
         fi
         read -r -t "$pause" -u "${silence:-0}" || [ "$?" -gt 128 ] || sleep "$pause"
       done' "$host" "$port" "$before" "$instance" "$well" "$unchanged" "$@" </dev/null 2>/dev/null; echo "|$?")
