@@ -85,7 +85,7 @@ import Testing
       try folder.write("list", EtcdGatewayTests.list, mode: 0o644)
       try await folder.writeProgram("curl", "#!/bin/sh\n" + Self.answering)
       let run = try TrialRun(in: folder, programs: folder.path)
-      let gone = ObservedClusters(states: [.down, .healthy, .healthy]).observation
+      let gone = ObservedClusters(states: [.unreachable, .healthy, .healthy]).observation
       try #require(gone["infra0"]?.memberList == nil)
       let identified = try await run.execution.identify("infra0", in: .hardening, seen: gone)
       #expect(identified.slots.holds(Slot.record(of: "infra0")))
@@ -109,7 +109,7 @@ import Testing
       let run = try TrialRun(in: folder)
       // Otherwise it would be asked for a minute.
       run.execution.stop.request()
-      let gone = ObservedClusters(states: [.down, .healthy, .healthy]).observation
+      let gone = ObservedClusters(states: [.unreachable, .healthy, .healthy]).observation
       let failure = await #expect(throws: RunFailure.self) {
         try await run.execution.identify("infra0", in: .hardening, seen: gone)
       }

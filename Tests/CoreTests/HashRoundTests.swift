@@ -5,6 +5,21 @@ import Testing
 
 /// Comparable hashes, even if clients write and compact meanwhile.
 @Suite struct HashRoundTests {
+  @Test(arguments: [([1, 1, 1], true), ([1, 2, 1], false), ([1, nil, 1], false)] as [([Int64?], Bool)])
+  func `A cluster has no keys to compare only if every member is at the first revision`(
+    revisions: [Int64?], isUnwritten: Bool
+  ) {
+    var observation = ObservedClusters(states: [.healthy, .healthy, .healthy]).observation
+    for (index, revision) in revisions.enumerated() {
+      if let revision {
+        observation.members[index].status?.revision = revision
+      } else {
+        observation.members[index].status = nil
+      }
+    }
+    #expect(observation.isUnwritten == isUnwritten)
+  }
+
   /// A member that returns its status and hashes. For a compacted revision it says so, and etcd up to 3.5.9 does that
   /// for the newest revision too.
   private final class Hashed: EtcdAccess {
