@@ -16,10 +16,14 @@ struct MemberPod {
 
   private static let processID = "systemd-kubelet.member"
 
-  /// Prints the arguments of the etcd with the member's name ($1) and data folder ($2), a line each.
-  private static let processText =
-    "grep -l -s -z -x -F -e\"--name=$1\" /proc/[0-9]*/cmdline | xargs -r grep -l -s -z -x -F -e\"--data-dir=$2\" "
-    + "| head -n 1 | while read -r c; do tr '\\000' '\\n' <\"$c\"; done; true"
+  /// Runs shell text for each etcd with the member's name ($1) and data folder ($2); `$p` is its folder below /proc.
+  private static func forEachEtcd(_ text: String) -> String {
+    "for c in $(grep -l -s -z -x -F -e\"--name=$1\" /proc/[0-9]*/cmdline); do p=${c%/*}; "
+      + "grep -q -s -z -x -F -e\"--data-dir=$2\" \"$c\" || continue; \(text); done 2>/dev/null; true"
+  }
+
+  /// Prints the arguments of the first such etcd, a line each.
+  private static let processText = forEachEtcd("tr '\\000' '\\n' <\"$c\"; break")
 
   /// What it must know of the member: whether it was stopped, and what runs.
   var probes: [Probe] {
@@ -123,10 +127,8 @@ struct MemberPod {
   /// pod's UID is the hash of its manifest (kubernetes `pkg/kubelet/config/common.go`), 32 hexadecimal digits, and part of
   /// the name of its cgroup whatever the driver. A kubelet of 1.20 may start the pod of the manifest before once again
   /// while that of the new one comes up.
-  private static let instanceText =
-    "grep -l -s -z -x -F -e\"--name=$1\" /proc/[0-9]*/cmdline | xargs -r grep -l -s -z -x -F -e\"--data-dir=$2\" "
-    + "| while IFS=/ read -r _ _ p _; do sed -n \"s/.*[^a-z0-9]pod\\([0-9a-f]\\{32\\}\\).*/\\1/p\" \"/proc/$p/cgroup\"; done "
-    + "2>/dev/null | sort -u"
+  private static let instanceText = forEachEtcd(
+    "sed -n \"/[^a-z0-9]pod[0-9a-f]\\{32\\}/{s/.*[^a-z0-9]pod\\([0-9a-f]\\{32\\}\\).*/\\1/p;q;}\" \"$p/cgroup\"")
 
   var instance: HostCommand {
     HostCommand(

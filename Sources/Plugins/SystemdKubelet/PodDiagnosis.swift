@@ -55,7 +55,10 @@ struct PodDiagnosis {
   /// - an unreadable manifest is reported every 20 s (`pkg/kubelet/config/file.go`).
   private static let failureText =
     "set -- \"$4\" \"$3\" \"$(\(MemberPod.searchText(name: "$1", folder: "$2")))\"; [ -z \"$3\" ] || exit 0; "
-    + "s=$(systemctl show --property=ActiveState,SubState,Job kubelet.service); j=$(\(journalText)); "
+    + "s=$(systemctl show --property=ActiveState,SubState,Job kubelet.service); "
+    // A kubelet that has just started and has not begun with the pod has nothing to say about it yet.
+    + "case $s in *SubState=running*) for d in /var/log/pods/*_etcd-*; do :; done; "
+    + "[ -e \"$d\" ] || [ \"${QUORATE_SECONDS:-300}\" -ge 10 ] || exit 0 ;; esac; j=$(\(journalText)); "
     + "count() { printf \"%s\\\\n\" \"$j\" | grep -cE -e \"$1\"; }; "
     + "case $s in *Job=[1-9]*) exit 0 ;; *ActiveState=failed* | *ActiveState=inactive*) "
     + "echo \"nothing runs it: kubelet.service does not run\"; exit ;; *SubState=auto-restart*) "
