@@ -565,7 +565,7 @@ END
       printf -v nl "\n"
       host=$0 port=$1 before=$2 was=$3 well=$4 unchanged=$5 count=$6
       shift 6
-      instance=("${@:1:count}") failure=("${@:count + 1}") hopeless= look=2
+      instance=("${@:1:count}") failure=("${@:count + 1}") hopeless= look=2 silent=0
       # Nobody writes there: to read from it is to wait, without a program that does.
       { exec {silence}<> <(:); } 2>/dev/null
       # Whether the one that answers is not the one of before. Where the service manager tells them apart, none of those
@@ -604,11 +604,13 @@ END
           why=
           IFS= read -r why < <(QUORATE_SECONDS=$((SECONDS + 1)) timeout 10 "${failure[@]}" 2>/dev/null </dev/null)
           [ -z "$why" ] || [ -z "$hopeless" ] || { echo "$why"; exit 4; }
-          hopeless=$why look=$((SECONDS + 3))
+          hopeless=$why look=$((SECONDS + 5))
           [ -z "$why" ] || look=$((SECONDS + 1))
-        elif [ "$SECONDS" -ge 3 ]; then
+        elif [ $((++silent)) -gt 20 ]; then
           # A start that takes this long is waiting for something else, such as a kubelet.
-          pause=0.25
+          pause=0.3
+        elif [ "$silent" -gt 6 ]; then
+          pause=0.1
         fi
         read -r -t "$pause" -u "${silence:-0}" || [ "$?" -gt 128 ] || sleep "$pause"
       done' "$host" "$port" "$before" "$instance" "$well" "$unchanged" "$@" </dev/null 2>/dev/null; echo "|$?")
