@@ -39,8 +39,8 @@ struct KubeletHost {
   /// containerd's whole configuration, defaults included, unless its file alone has the answer: asking takes as long
   /// as ten other probes.
   private static let containerdText =
-    "f=\(containerdFile); if grep -qs SystemdCgroup $f && grep -q '^ *sandbox' $f && ! grep -q '^ *imports' $f; "
-    + "then exit 1; fi; exec containerd config dump"
+    "case $(grep -soE 'SystemdCgroup|^ *(sandbox|imports)' \(containerdFile)) in *imports*) ;; "
+    + "*SystemdCgroup*sandbox* | *sandbox*SystemdCgroup*) exit 1 ;; esac; exec containerd config dump"
 
   /// CRI-O's sandbox image, if CRI-O is there.
   private static let crioText = "[ -S /run/crio/crio.sock ] || exit 1; crio config 2>/dev/null | grep pause_image"

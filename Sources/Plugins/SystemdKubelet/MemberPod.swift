@@ -128,7 +128,8 @@ struct MemberPod {
   /// the name of its cgroup whatever the driver. A kubelet of 1.20 may start the pod of the manifest before once again
   /// while that of the new one comes up.
   private static let instanceText = forEachEtcd(
-    "sed -n \"/[^a-z0-9]pod[0-9a-f]\\{32\\}/{s/.*[^a-z0-9]pod\\([0-9a-f]\\{32\\}\\).*/\\1/p;q;}\" \"$p/cgroup\"")
+    "while read -r l; do u=${l##*[!a-z0-9]pod}; u=${u%%[!0-9a-f]*}; [ ${#u} != 32 ] || { echo \"$u\"; break; }; "
+      + "done <\"$p/cgroup\"")
 
   var instance: HostCommand {
     HostCommand(
