@@ -50,7 +50,7 @@ ours() {
 # folders that pass on their group.
 belongs() {
   # The kernel's own files are root's, and the shell can compare with them without starting a program.
-  [ -n "$self" ] || ! [ -O /proc/version ] || ! [ -G /proc/version ] || [ "$2" != root:root ] || self=$2
+  if [ "$2" = root:root ] && [ -O "$1" ] && [ -G "$1" ] && [ -O /proc/version ] && [ -G /proc/version ]; then return 0; fi
   [ "$2" = - ] || { [ ! -g "${1%/*}/" ] && [ "${self:=$(stat -c %U:%G -- "$1")}" = "$2" ]; }
 }
 # Moves staged files into a folder, under the names that they have.
