@@ -60,8 +60,8 @@ enum HostOperation: Sendable {
   /// - `restarted`: it must be another instance than the marked one.
   /// - `despiteAlarms`: any answer will do, since no member is healthy while an alarm is active.
   /// - `unchangedAfter`: the seconds after which the old instance will do; nil: it never does.
-  /// - `failure`: a command that says why the member will not start. It is run every three seconds. If it says so twice, a second apart, the wait
-  ///   ends (``MemberDiagnosis/failure``).
+  /// - `failure`: a command that says why the member will not start. It is run after two seconds, and then every five.
+  ///   If it says so twice, a second apart, the wait ends (``MemberDiagnosis/failure``).
   case await(
     NetworkEndpoint, seconds: Int, restarted: Bool, despiteAlarms: Bool = false, instance: HostCommand? = nil,
     unchangedAfter: Int? = 90, failure: HostCommand? = nil)

@@ -20,7 +20,7 @@ extension ClusterRun {
   /// Asks every member for its hash up to one revision that all of them have, by gRPC from this side, if those that are
   /// known say nothing: their newest revisions differ, or etcd is too old to give one to the host.
   ///
-  /// - Parameter observation: What a survey with `comparingHashes` saw; it has already asked, if that helps.
+  /// - Parameter observation: What a survey saw. One with `comparingHashes` has already asked, if that helps.
   /// - Returns: The same, with comparable hashes if the members allow it.
   public func aligningHashes(of observation: ClusterObservation) async -> ClusterObservation {
     await assessment.aligningHashes(of: observation)

@@ -30,7 +30,7 @@ extension ServiceReply: MessageValue {
     public var startFailure: CommandBody?
     /// How a running member is restarted although its manifest did not change.
     public var restartUnchanged: [CommandBody]?
-    /// Whether a changed `initial-cluster-state` reaches the member only by `restart`; absent: true.
+    /// Whether a changed `initial-cluster-state` reaches the member only by `restart`; absent: true. False only if writing the manifest restarts nothing.
     public var hardeningRestarts: Bool?
     /// How a member is stopped until the next `start`; absent: it cannot be stopped.
     public var stop: [CommandBody]?
