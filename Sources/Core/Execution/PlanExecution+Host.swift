@@ -183,18 +183,6 @@ extension Plan {
     guard case .oneAtATime(let gate)? = stages.first(where: { $0.id == id })?.rollout else { return false }
     return gate.clearsAlarms
   }
-
-  /// The record that the plan writes before the member knows its ids, or that is there already.
-  func writtenRecord(of name: String) -> MemberRecord? {
-    guard let host = hosts.first(where: { $0.name == name }) else { return nil }
-    for (_, steps) in self.steps(for: name) {
-      for case .write(let change) in steps where change.file.path == host.layout.memberRecord {
-        if case .bytes(let bytes) = change.file.content { return MemberRecord(json: bytes) }
-        if let seen = change.seen.content { return MemberRecord(json: seen) }
-      }
-    }
-    return nil
-  }
 }
 
 extension [Step] {

@@ -60,6 +60,9 @@ public struct Plan: Sendable, Codable, Hashable {
   /// All hosts that the plan has to do with.
   public var hosts: [HostSpec] { spec.hosts + otherHosts }
 
+  /// Whether it founds the cluster.
+  package var foundsCluster: Bool { stages.contains { $0.rules.contains(.asksMembersForIDs) } }
+
   /// Whether there is nothing to do.
   public var isEmpty: Bool { stages.isEmpty }
 
@@ -171,9 +174,4 @@ public enum Slot {
 
   /// The completed record of a member.
   public static func record(of host: String) -> String { "\(host)/member.json" }
-}
-
-extension Plan {
-  /// Whether it founds the cluster.
-  package var foundsCluster: Bool { stages.contains { $0.rules.contains(.asksMembersForIDs) } }
 }
