@@ -224,10 +224,13 @@ let package = Package(
       name: "upload-benchmark", dependencies: ["S3Store", "S3TestServer", "QuorateContracts"],
       path: "Benchmarks/Uploads", swiftSettings: settings),
     tests(
-      "LocalTransport", needs: ["LoadedPlugins", "LocalTransport", "QuorateProcesses", "QuorateCore", "QuorateTesting"]),
-    tests("SSHTransport", needs: ["LoadedPlugins", "SSHTransport", "SSHTestHost", "QuorateCore", "QuorateTesting"]),
+      "LocalTransport",
+      needs: ["LoadedPlugins", "LocalTransport", "QuorateProcesses", "QuorateContracts", "QuorateTesting"]),
     tests(
-      "OpenSSHTransport", needs: ["LoadedPlugins", "OpenSSHTransport", "SSHTestHost", "QuorateCore", "QuorateTesting"]),
+      "SSHTransport", needs: ["LoadedPlugins", "SSHTransport", "SSHTestHost", "QuorateContracts", "QuorateTesting"]),
+    tests(
+      "OpenSSHTransport",
+      needs: ["LoadedPlugins", "OpenSSHTransport", "SSHTestHost", "QuorateContracts", "QuorateTesting"]),
     // No test: the sshd, the cable and the secrets that the tests of both ssh transports share.
     .target(
       name: "SSHTestHost", dependencies: ["QuorateContracts", "QuorateProcesses", "QuorateTesting"],
@@ -243,30 +246,40 @@ let package = Package(
       "Core",
       needs: [
         "QuorateContracts", "QuorateKubeadm", "QuorateEtcdAPI", "QuorateCore", "QuorateTesting", "SnapshotMaker",
+        "LocalTransport",
       ]),
-    tests("Kubeadm", needs: ["QuorateKubeadm", "QuorateCore", "QuorateTesting"]),
+    tests("Kubeadm", needs: ["QuorateKubeadm", "QuorateTesting"]),
     tests(
-      "StaticPod", needs: ["LoadedPlugins", "StaticPod", "QuorateCore", "QuorateTesting"], resources: [.copy("Golden")]),
-    tests("KubeadmWriter", needs: ["LoadedPlugins", "KubeadmWriter", "StaticPod", "QuorateCore", "QuorateTesting"]),
-    tests("ProcessSupervisor", needs: ["LoadedPlugins", "ProcessSupervisor", "QuorateCore", "QuorateTesting"]),
-    tests("SystemdKubelet", needs: ["LoadedPlugins", "SystemdKubelet", "QuorateCore", "QuorateTesting"]),
-    tests("SystemdEtcd", needs: ["LoadedPlugins", "SystemdEtcd", "QuorateCore", "QuorateTesting"]),
-    tests("Systemd", needs: ["QuorateSystemd", "QuorateCore"]),
+      "StaticPod", needs: ["LoadedPlugins", "StaticPod", "QuorateKubeadm", "QuorateTesting"],
+      resources: [.copy("Golden")]),
+    tests("KubeadmWriter", needs: ["LoadedPlugins", "KubeadmWriter", "StaticPod", "QuorateKubeadm", "QuorateTesting"]),
+    tests("ProcessSupervisor", needs: ["LoadedPlugins", "ProcessSupervisor", "QuorateContracts", "QuorateTesting"]),
+    tests(
+      "SystemdKubelet",
+      needs: ["LoadedPlugins", "SystemdKubelet", "QuorateContracts", "QuorateKubeadm", "QuorateTesting"]),
+    tests("SystemdEtcd", needs: ["LoadedPlugins", "SystemdEtcd", "QuorateContracts", "QuorateTesting"]),
+    tests("Systemd", needs: ["QuorateSystemd", "QuorateContracts"]),
     tests("FolderStore", needs: ["LoadedPlugins", "FolderStore", "QuorateContracts", "QuorateTesting"]),
     tests("S3Store", needs: ["S3Store", "S3TestServer", "QuorateContracts", "QuorateTesting", "COpenSSL"]),
     // No test: the server that the store `s3` is tried with.
     .target(
       name: "S3TestServer", dependencies: ["QuorateTesting"], path: "Tests/S3TestServer", swiftSettings: settings),
-    tests("UnitFile", needs: ["LoadedPlugins", "UnitFile", "QuorateCore", "QuorateTesting"]),
+    tests("UnitFile", needs: ["LoadedPlugins", "UnitFile", "QuorateKubeadm", "QuorateTesting"]),
     tests(
       "Configuration",
       needs: ["QuorateCore", "QuorateConfiguration", "QuorateReading", "QuorateBundle", "QuorateTesting"],
       resources: [.copy("Cases")]),
-    tests("PKI", needs: ["QuoratePKI", "QuorateCore", "QuorateTesting", "COpenSSL"], resources: [.copy("Fixtures")]),
-    tests("OpenSSLIssuer", needs: ["LoadedPlugins", "OpenSSLIssuer", "QuoratePKI", "QuorateCore", "QuorateTesting"]),
+    tests(
+      "PKI", needs: ["QuoratePKI", "QuorateContracts", "QuorateKubeadm", "QuorateTesting", "COpenSSL"],
+      resources: [.copy("Fixtures")]),
+    tests(
+      "OpenSSLIssuer", needs: ["LoadedPlugins", "OpenSSLIssuer", "QuoratePKI", "QuorateKubeadm", "QuorateTesting"]),
     tests(
       "CSRIssuer",
-      needs: ["LoadedPlugins", "CSRIssuer", "OpenSSLIssuer", "QuoratePKI", "QuorateCore", "QuorateTesting"]),
+      needs: [
+        "LoadedPlugins", "CSRIssuer", "OpenSSLIssuer", "QuoratePKI", "QuorateContracts", "QuorateKubeadm",
+        "QuorateTesting",
+      ]),
     example("SwiftIssuer", in: "swift-issuer", needs: ["QuoratePKI"]),
     example("SwiftTransport", in: "swift-transport", exclude: ["Tests"]),
     example("SwiftServiceManager", in: "swift-service-manager"),
@@ -279,20 +292,19 @@ let package = Package(
       "PluginTrial",
       needs: [
         "quorate", "QuoratePluginTrial", "QuoratePluginTemplates", "QuoratePluginHost", "QuoratePluginMessages",
-        "QuorateCore", "QuoratePKI", "QuorateTesting",
+        "QuorateContracts", "QuoratePKI", "QuorateTesting",
       ], resources: [.copy("own-authority.py")]),
     tests(
       "PluginHost",
       needs: [
-        "quorate", "QuoratePluginHost", "QuoratePluginMessages", "QuorateCore", "QuoratePKI", "OpenSSLIssuer",
-        "QuorateTesting",
+        "quorate", "QuoratePluginHost", "QuoratePluginMessages", "QuorateContracts", "QuorateKubeadm", "QuoratePKI",
+        "OpenSSLIssuer", "QuorateTesting",
       ], resources: [.copy("Plugins")]),
     tests(
       "IssuerPlugins",
       needs: [
         "quorate", "PKCS11Issuer", "CFSSLIssuer", "QuoratePluginDirectory", "QuoratePluginHost",
-        "QuoratePluginMessages",
-        "QuorateCore", "QuoratePKI", "OpenSSLIssuer", "QuorateTesting",
+        "QuoratePluginMessages", "QuorateContracts", "QuoratePKI", "OpenSSLIssuer", "QuorateTesting",
       ]),
     tests(
       "PluginDirectory",

@@ -82,4 +82,12 @@ public enum MemberFixture {
     ]
     return cases.compactMap { name, member in member.map { (name, $0) } }
   }
+
+  /// A member's record as hosts keep it (`member.json`).
+  ///
+  /// - Parameter founded: Whether it has the ids that a member gets when the cluster is founded.
+  package static func record(founded: Bool) -> [UInt8] {
+    let ids = founded ? #"  "clusterID" : "ab",\#n  "memberID" : "cd",\#n"# : ""
+    return Array(#"{\#n  "cluster" : "prod",\#n\#(ids)  "member" : "infra0",\#n  "token" : "t"\#n}\#n"#.utf8)
+  }
 }

@@ -2,7 +2,7 @@ import CSRIssuer
 import Foundation
 import LoadedPlugins
 import OpenSSLIssuer
-import QuorateCore
+import QuorateKubeadm
 import QuoratePKI
 import QuorateTesting
 import Testing

@@ -1,6 +1,6 @@
 import Foundation
 import OpenSSLIssuer
-import QuorateCore
+import QuorateContracts
 import QuoratePKI
 import QuorateTesting
 import Testing

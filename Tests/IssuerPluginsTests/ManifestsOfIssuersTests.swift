@@ -1,7 +1,7 @@
 import CFSSLIssuer
 import Foundation
 import PKCS11Issuer
-import QuorateCore
+import QuorateContracts
 import QuoratePluginDirectory
 import Testing
 

@@ -1,5 +1,5 @@
 import Foundation
-import QuorateCore
+import QuorateContracts
 import QuorateTesting
 
 /// A real `cfssl serve` on this machine, with its own CA. It ends when this value is released.

@@ -1,4 +1,4 @@
-import QuorateCore
+import QuorateContracts
 import Testing
 
 /// A token of SoftHSM 2 with a CA's key in it, and the CA's certificate.

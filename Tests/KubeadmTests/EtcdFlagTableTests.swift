@@ -1,5 +1,4 @@
 import Foundation
-import QuorateCore
 import QuorateTesting
 import Testing
 

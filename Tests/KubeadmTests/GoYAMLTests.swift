@@ -1,4 +1,4 @@
-import QuorateCore
+import QuorateKubeadm
 import Testing
 
 @Suite struct GoYAMLTests {

@@ -1,7 +1,7 @@
 import QuorateTesting
 import Testing
 
-@testable import QuorateCore
+@testable import QuorateKubeadm
 
 @Suite struct HostVersionsTests {
   @Test func `If the hosts agree, their version is used`() {

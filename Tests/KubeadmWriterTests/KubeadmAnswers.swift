@@ -1,4 +1,4 @@
-import QuorateCore
+import QuorateKubeadm
 
 @testable import KubeadmWriter
 

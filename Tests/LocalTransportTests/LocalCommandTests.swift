@@ -1,6 +1,6 @@
 import Glibc
 @testable import LocalTransport
-import QuorateCore
+import QuorateContracts
 import QuorateProcesses
 import QuorateTesting
 import Testing

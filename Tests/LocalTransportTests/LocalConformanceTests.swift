@@ -1,6 +1,6 @@
 import LoadedPlugins
 import LocalTransport
-import QuorateCore
+import QuorateContracts
 import QuorateTesting
 import Testing
 

@@ -1,5 +1,5 @@
 @testable import OpenSSHTransport
-import QuorateCore
+import QuorateContracts
 import SSHTestHost
 import Testing
 

@@ -1,6 +1,6 @@
 import LoadedPlugins
 import OpenSSHTransport
-import QuorateCore
+import QuorateContracts
 import QuorateTesting
 import SSHTestHost
 import Testing

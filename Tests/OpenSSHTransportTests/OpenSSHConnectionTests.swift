@@ -1,6 +1,6 @@
 import Glibc
 @testable import OpenSSHTransport
-import QuorateCore
+import QuorateContracts
 import QuorateTesting
 import SSHTestHost
 import Testing

@@ -1,6 +1,6 @@
 import LoadedPlugins
 import OpenSSLIssuer
-import QuorateCore
+import QuorateKubeadm
 import QuoratePKI
 import QuorateTesting
 import Testing

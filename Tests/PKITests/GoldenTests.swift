@@ -1,5 +1,5 @@
 import Foundation
-import QuorateCore
+import QuorateKubeadm
 import Testing
 
 @testable import QuoratePKI

@@ -1,4 +1,4 @@
-import QuorateCore
+import QuorateContracts
 import Testing
 
 @testable import QuoratePKI

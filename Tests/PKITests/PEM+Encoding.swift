@@ -1,4 +1,4 @@
-import QuorateCore
+import QuorateContracts
 
 @testable import QuoratePKI
 

@@ -1,5 +1,5 @@
 import Glibc
-import QuorateCore
+import QuorateContracts
 
 @testable import QuoratePKI
 

@@ -1,5 +1,5 @@
 import Dispatch
-import QuorateCore
+import QuorateContracts
 import Synchronization
 import Testing
 

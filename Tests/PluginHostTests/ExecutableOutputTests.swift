@@ -1,5 +1,5 @@
 import Foundation
-import QuorateCore
+import QuorateContracts
 import QuoratePluginHost
 import QuoratePluginMessages
 import Synchronization

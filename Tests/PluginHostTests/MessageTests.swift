@@ -1,4 +1,4 @@
-import QuorateCore
+import QuorateContracts
 import QuoratePluginMessages
 import QuorateTesting
 import Testing

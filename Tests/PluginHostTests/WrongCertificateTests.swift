@@ -1,6 +1,6 @@
 import Foundation
 import OpenSSLIssuer
-import QuorateCore
+import QuorateContracts
 import QuoratePluginHost
 import QuorateTesting
 import QuoratePKI

@@ -1,6 +1,6 @@
 import LoadedPlugins
 import ProcessSupervisor
-import QuorateCore
+import QuorateContracts
 import QuorateTesting
 import Testing
 

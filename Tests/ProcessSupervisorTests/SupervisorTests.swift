@@ -1,5 +1,5 @@
 import Glibc
-import QuorateCore
+import QuorateContracts
 import QuorateTesting
 import Testing
 
@@ -143,8 +143,8 @@ import Testing
 
   @Test func `A founded member without its data is refused`() async throws {
     let supervised = try await SupervisedMember()
-    let record = MemberRecord(cluster: "prod", member: "infra0", token: "t", clusterID: "ab", memberID: "cd")
-    try await SupervisedMember.write(record.json, to: supervised.member.host.layout.memberRecord)
+    try await SupervisedMember.write(
+      MemberFixture.record(founded: true), to: supervised.member.host.layout.memberRecord)
     let refused = await run(supervised.reply.start)
     #expect(refused.status == 3)
     #expect(refused.errorText.contains("holds no data"))
@@ -159,8 +159,8 @@ import Testing
     let supervised = try await SupervisedMember()
     #expect(await run(supervised.reply.start).status == 0)
     #expect(await supervised.becomesHealthy())
-    let record = MemberRecord(cluster: "prod", member: "infra0", token: "t", clusterID: "ab", memberID: "cd")
-    try await SupervisedMember.write(record.json, to: supervised.member.host.layout.memberRecord)
+    try await SupervisedMember.write(
+      MemberFixture.record(founded: true), to: supervised.member.host.layout.memberRecord)
     let (etcd, supervisor) = (await supervised.process("member"), await supervised.process("supervisor"))
     _ = await LocalProgram.run([
       "sh", "-c", "rm -rf -- \"$1\"/member; kill -KILL \"$2\"", "x", supervised.dataFolder, etcd,
@@ -175,8 +175,8 @@ import Testing
     let supervised = try await SupervisedMember()
     #expect(await run(supervised.reply.start).status == 0)
     #expect(await supervised.becomesHealthy())
-    let record = MemberRecord(cluster: "prod", member: "infra0", token: "t", clusterID: "ab", memberID: "cd")
-    try await SupervisedMember.write(record.json, to: supervised.member.host.layout.memberRecord)
+    try await SupervisedMember.write(
+      MemberFixture.record(founded: true), to: supervised.member.host.layout.memberRecord)
     let etcd = await supervised.process("member")
     #expect(await run(supervised.reply.restart).status == 0)
     #expect(await supervised.becomesHealthy())

@@ -1,4 +1,4 @@
-import QuorateCore
+import QuorateContracts
 import SSHTestHost
 @testable import SSHTransport
 import Testing

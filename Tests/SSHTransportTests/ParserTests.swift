@@ -1,6 +1,6 @@
 import SSHTestHost
 @testable import SSHTransport
-import QuorateCore
+import QuorateContracts
 import QuorateTesting
 import Testing
 

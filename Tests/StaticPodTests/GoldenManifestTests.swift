@@ -1,5 +1,5 @@
 import Glibc
-import QuorateCore
+import QuorateKubeadm
 import QuorateTesting
 import Testing
 

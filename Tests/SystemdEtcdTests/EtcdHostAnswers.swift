@@ -1,4 +1,4 @@
-import QuorateCore
+import QuorateContracts
 import QuorateTesting
 
 /// The answers of a host with systemd and without any trace of etcd, and what may differ on it.

@@ -1,4 +1,4 @@
-import QuorateCore
+import QuorateContracts
 import QuorateTesting
 import SystemdEtcd
 import Testing

@@ -1,4 +1,4 @@
-import QuorateCore
+import QuorateContracts
 import QuorateTesting
 import SystemdEtcd
 import Testing
@@ -26,11 +26,9 @@ import Testing
         name: "infra0", binary: folder + "/etcd", dataFolder: folder + "/data", record: "/nowhere",
         arguments: ["--name=infra0", "--odd=$(touch \(folder)/never) 'x' \"y\" *  ", "--last="])
       change(&unit)
-      let record = MemberRecord(
-        cluster: "prod", member: "infra0", token: "t", clusterID: founded ? "1" : nil, memberID: founded ? "2" : nil)
       try await write(bytes, "start.sh")
       try await write(Array(unit.text.utf8), "member.unit")
-      try await write(record.json, "member.json")
+      try await write(MemberFixture.record(founded: founded), "member.json")
       try await write(
         Array("#!/bin/sh\nprintf '[%s]\\n' \"$@\"; env | grep -c -i -e ^ETCD_NAME -e _proxy=\n".utf8), "etcd")
       _ = await LocalProgram.run(["chmod", "755", folder + "/etcd"])

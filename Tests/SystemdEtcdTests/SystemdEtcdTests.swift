@@ -1,5 +1,5 @@
 import LoadedPlugins
-import QuorateCore
+import QuorateContracts
 import QuorateTesting
 import SystemdEtcd
 import Testing

@@ -1,4 +1,4 @@
-import QuorateCore
+import QuorateKubeadm
 import QuorateTesting
 
 /// The answers of a host with a kubelet as its package leaves it, and what may differ on it.

@@ -1,4 +1,4 @@
-import QuorateCore
+import QuorateContracts
 import QuorateSystemd
 import Testing
 

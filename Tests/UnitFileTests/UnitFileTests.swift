@@ -1,5 +1,5 @@
 import LoadedPlugins
-import QuorateCore
+import QuorateKubeadm
 import QuorateTesting
 import Testing
 import UnitFile

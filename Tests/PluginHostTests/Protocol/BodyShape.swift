@@ -1,4 +1,4 @@
-import QuorateCore
+import QuorateContracts
 import QuoratePluginMessages
 
 /// The type of a value in a message.

@@ -1,5 +1,5 @@
 import Foundation
-import QuorateCore
+import QuorateContracts
 import QuoratePluginMessages
 
 /// docs/plugin-protocol.md: the messages, from the types that the code reads and writes them with, the comments of

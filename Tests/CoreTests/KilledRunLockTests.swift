@@ -7,7 +7,11 @@ import Testing
 @testable import QuorateCore
 
 /// A host's lock after a run was killed, tested with the program that hosts run.
-@Suite(.timeLimit(.minutes(10))) struct HostLockTests {
+@Suite(.timeLimit(.minutes(10))) struct KilledRunLockTests {
+  private struct NoSecrets: SecretSource {
+    func secret(_ request: SecretRequest) async -> SecretBytes? { nil }
+  }
+
   /// Runs a test on a host that is a folder of this machine.
   private func withHost(_ body: (HostSession) async throws -> Void) async throws {
     let folder = FileManager.default.temporaryDirectory.appending(path: "quorate-lock-\(UUID().uuidString)")
