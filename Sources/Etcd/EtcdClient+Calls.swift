@@ -46,6 +46,11 @@ extension EtcdClient: EtcdAccess {
     return try await !range(key: key, end: end, limit: 1).pairs.isEmpty
   }
 
+  /// The first keys from one key up to, but not including, another, as this member has them.
+  public func keys(from first: String, to end: String, limit: Int64) async throws(EtcdError) -> [[UInt8]] {
+    try await range(key: Array(first.utf8), end: Array(end.utf8), limit: limit, serializable: true).pairs.map(\.key)
+  }
+
   /// The active alarms (`/v3/maintenance/alarm`).
   public func alarms() async throws(EtcdError) -> [EtcdAlarm] {
     // AlarmRequest { AlarmAction action = 1 }, GET = 0

@@ -25,6 +25,9 @@ public protocol EtcdAccess: Sendable {
   func health() async throws(EtcdError)
   /// Whether any key begins with a prefix. Needs a quorum.
   func holdsKeys(beginningWith prefix: String) async throws(EtcdError) -> Bool
+  /// The first keys from one key up to, but not including, another, as this member has them. Needs no quorum. Clients
+  /// without this call throw.
+  func keys(from first: String, to end: String, limit: Int64) async throws(EtcdError) -> [[UInt8]]
   /// The active alarms.
   func alarms() async throws(EtcdError) -> [EtcdAlarm]
   /// Clears an alarm. etcd raises it again if the cause is still there.
@@ -95,6 +98,11 @@ extension EtcdAccess {
       guard let refusal = error.refusal else { throw error }
       return refusal.message.contains("user name is empty")
     }
+  }
+
+  /// For clients written before this call existed: throws.
+  public func keys(from first: String, to end: String, limit: Int64) async throws(EtcdError) -> [[UInt8]] {
+    throw EtcdError(.internal, member: "the member", call: "get", why: "this client does not offer the call")
   }
 
   /// For clients written before this call existed: throws.

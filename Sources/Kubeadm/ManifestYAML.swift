@@ -4,25 +4,25 @@
 /// reads what kubeadm writes and what people make of it by hand: block mappings and lists, lists in brackets, plain
 /// and quoted scalars over any number of lines, and comments. Anything else (anchors, tags, mappings in braces) is
 /// read as plain text.
-enum ManifestYAML: Equatable {
+package enum ManifestYAML: Equatable {
   case text(String)
   case list([ManifestYAML])
   case map([String: ManifestYAML])
 
   /// Reads a text; the first of several documents.
-  init(_ text: String) {
+  package init(_ text: String) {
     var reader = Reader(text)
     self = reader.isAtEnd ? .text("") : reader.value(depth: 0)
   }
 
   /// The value of a key in a mapping.
-  subscript(_ key: String) -> ManifestYAML? { if case .map(let entries) = self { entries[key] } else { nil } }
+  package subscript(_ key: String) -> ManifestYAML? { if case .map(let entries) = self { entries[key] } else { nil } }
 
   /// The scalar; nil for a list or a mapping.
-  var text: String? { if case .text(let text) = self { text } else { nil } }
+  package var text: String? { if case .text(let text) = self { text } else { nil } }
 
   /// The elements of a list; empty for anything else.
-  var elements: [ManifestYAML] { if case .list(let elements) = self { elements } else { [] } }
+  package var elements: [ManifestYAML] { if case .list(let elements) = self { elements } else { [] } }
 
   /// Goes through the lines that are neither empty nor comments.
   private struct Reader {
