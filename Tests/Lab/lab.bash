@@ -15,15 +15,27 @@ SUITE=bookworm
 NEWER=trixie
 # shellcheck disable=SC2034 # for those who source this
 BASE=$CACHE/cache/base-$SUITE NEWER_BASE=$CACHE/cache/base-$NEWER
-# The hosts' kubeadm and kubelet. With QUORATE_LAB_LEAN, and unless complete ones exist already, they are compiled
-# without cloud providers and docker. That takes three quarters of the time, and the kubelet starts some seconds faster
-# than a real one.
+
+# Releases of Kubernetes. The oldest is compiled from Debian's sources, and has no control plane. The others are
+# conda-forge's.
+OLDEST=1.20.2 USUAL=1.33.4 NEWEST=1.34.3
+
+# use_kubernetes VERSION: sets KUBERNETES, and PROGRAMS, the folder with its kubeadm and kubelet. With QUORATE_LAB_LEAN,
+# and unless complete ones exist already, the oldest are compiled without cloud providers and docker. That takes three
+# quarters of the time, and the kubelet starts some seconds faster than a real one.
 # shellcheck disable=SC2034 # for those who source this
-if [ -n "${QUORATE_LAB_LEAN:-}" ] && [ ! -x "$CACHE/bin/kubelet" ]; then
-  PROGRAMS=$CACHE/bin/lean
-else
-  PROGRAMS=$CACHE/bin
-fi
+use_kubernetes() {
+  export QUORATE_LAB_KUBERNETES=$1
+  KUBERNETES=$1
+  case $1 in
+    "$USUAL" | "$NEWEST") PROGRAMS=$CACHE/test-programs/kubernetes-$1 ;;
+    "$OLDEST")
+      PROGRAMS=$CACHE/bin
+      [ -z "${QUORATE_LAB_LEAN:-}" ] || [ -x "$CACHE/bin/kubelet" ] || PROGRAMS=$CACHE/bin/lean
+      ;;
+    *) die "the lab has Kubernetes $OLDEST, $USUAL and $NEWEST, not '$1'" ;;
+  esac
+}
 
 # The state of one lab. Everything outside this folder carries the lab's name.
 RUN=$CACHE/run
@@ -43,6 +55,7 @@ die() {
 # Folders in it are deleted with everything in them, so it must belong to the lab alone.
 [[ $CACHE =~ ^/[^/]+/[^/]+ ]] || die "QUORATE_LAB_CACHE must be a folder for the lab alone, not '$CACHE'"
 [ "$EUID" = 0 ] || die "needs root: network namespaces, mounts and cgroups are made"
+use_kubernetes "${QUORATE_LAB_KUBERNETES:-$OLDEST}"
 
 # stopwatch: sets $started; elapsed: prints the seconds since, like 3.14
 stopwatch() { started=${EPOCHREALTIME/[.,]/}; }
@@ -88,15 +101,28 @@ source_line() {
 # All hosts of the lab that is up, whether powered on or not: host0 host1 ...
 hosts() { [ ! -e "$RUN/hosts" ] || cat "$RUN/hosts"; }
 
+# Its control-plane nodes: cp0 cp1 ... What the functions below do to a HOST, they do to a node too.
+nodes() { [ ! -e "$RUN/nodes" ] || cat "$RUN/nodes"; }
+
+machines() { hosts && nodes; }
+
+# as_it_is_up: uses the Kubernetes of the lab that is up.
+as_it_is_up() { [ ! -e "$RUN/kubernetes" ] || use_kubernetes "$(cat "$RUN/kubernetes")"; }
+
 # Whether the hosts have nothing of what a member needs: "up --bare".
 is_bare() { [ -e "$RUN/mirror" ]; }
 
 is_on() { [ -n "$(cgroup_pids "$CGROUP/$1")" ]; }
 
-address_of() { echo "$NET.$((11 + ${1#host}))"; }
+address_of() {
+  case $1 in
+    cp*) echo "$NET.$((21 + ${1#cp}))" ;;
+    *) echo "$NET.$((11 + ${1#host}))" ;;
+  esac
+}
 
 require_host() {
-  hosts | grep -qx -- "${1:-}" || die "'${1:-}' is no host of lab '$NAME': $(hosts | tr '\n' ' ')"
+  grep -qx -- "${1:-}" <<< "$(machines)" || die "'${1:-}' is no host of lab '$NAME': $(machines | tr '\n' ' ')"
 }
 
 # host_pid1 HOST: prints the process that the host itself sees as number 1. Fails if the host is off.
@@ -269,7 +295,7 @@ unwire() {
   ip -n "$SWITCH" link set operator master bridge
 }
 
-networks() { ip netns list | awk '{ print $1 }' | grep -xE "$NAME-(operator|switch|host[0-9]+)" || true; }
+networks() { ip netns list | awk '{ print $1 }' | grep -xE "$NAME-(operator|switch|host[0-9]+|cp[0-9])" || true; }
 
 network_remove() {
   local namespace
@@ -328,7 +354,7 @@ await_login() {
 
 await_one_login() {
   local deadline=$((SECONDS + 40)) log=$RUN/$1/login.log ready="ctr version"
-  ! is_bare || ready=true
+  ! is_bare || [[ $1 == cp* ]] || ready=true
   # Checking for sshd's greeting is cheap, and a login is not. So the greeting comes first.
   # shellcheck disable=SC2016 # for the inner shell
   until operator timeout --foreground 5 bash -c 'exec 3<>"/dev/tcp/$0/22" && read -r -u 3' "$(address_of "$1")" 2>/dev/null
@@ -356,17 +382,21 @@ await_a_bit() {
 
 # blank HOST: creates the disk of a host that was never booted. Its ssh host keys stay the same.
 blank() {
-  local disk=$RUN/$1/disk database
+  local disk=$RUN/$1/disk database node
   rm -rf --one-file-system "$disk"
   mkdir -p "$disk"/{root,upper/etc/ssh,work,kubelet}
   echo "$1" > "$disk/upper/etc/hostname"
   cp "$RUN/etc-hosts" "$disk/upper/etc/hosts"
+  # Instead of a load balancer: a name with the addresses of all nodes, a node's own first. Go tries one after the other.
+  [[ $1 != cp* ]] || for node in "$1" $(nodes | grep -vx "$1"); do
+    echo "$(address_of "$node") control-plane"
+  done >> "$disk/upper/etc/hosts"
   cp "$RUN/$1/keys"/ssh_host_* "$disk/upper/etc/ssh/"
   cp "$RUN/known_hosts" "$disk/upper/etc/ssh/ssh_known_hosts"
   sha256sum <<< "$NAME $1" | cut -c1-32 > "$disk/upper/etc/machine-id"
   # containerd's store already contains the images. Blobs and unpacked layers are never written to, so they can be
   # shared. The databases cannot.
-  cp --archive --link "$RUN/template/containerd" "$disk/containerd"
+  cp --archive --link "$RUN/$1/template/containerd" "$disk/containerd"
   find "$disk/containerd" -name '*.db' | while read -r database; do
     cp --preserve "$database" "$database.own"
     mv "$database.own" "$database"
@@ -400,7 +430,7 @@ inventory() {
 tear_down() {
   local host
   # shellcheck disable=SC2046 # a list
-  power_cut $(hosts)
+  power_cut $(machines)
   cgroup_kill "$CGROUP" || true
   cgroup_remove "$CGROUP"
   for host in $(networks); do
