@@ -308,6 +308,8 @@ network_remove() {
 
 # power_on HOST: returns at once; await_login waits until the host can be used.
 power_on() {
+  # A machine boots without cgroups. A recent kubelet would wait three seconds for each container that had one.
+  cgroup_remove "$CGROUP/$1"
   cgroup_create "$CGROUP/$1/power"
   cgroup_create "$CGROUP/$1/machine"
   setsid "$LAB/internal/host" "$1" </dev/null >>"$RUN/$1/console.log" 2>&1 9>&- &
