@@ -1,6 +1,7 @@
 /// The parts of a cluster.yaml that differ between scenarios.
 struct ClusterFile: Sendable {
   var name = "prod"
+  var kubernetes = "v1.20.2"
   /// The hosts, each as a flow mapping.
   var hosts: [String]
   /// The rest of `spec`, one line each, indented by two spaces.
@@ -14,7 +15,7 @@ struct ClusterFile: Sendable {
     kind: EtcdCluster
     metadata: {name: \(name)}
     spec:
-      kubernetesVersion: v1.20.2
+      kubernetesVersion: \(kubernetes)
       hosts:
     \(hosts.map { "    - \($0)" }.joined(separator: "\n"))
     \(spec.map { "  " + $0 }.joined(separator: "\n"))
@@ -40,6 +41,7 @@ struct ClusterFile: Sendable {
       plugins.transport == "openssh"
       ? "configFile: none, options: [UserKnownHostsFile=\(known)]" : "agent: false, knownHosts: \(known)"
     return ClusterFile(
+      kubernetes: Lab.kubernetes,
       hosts: zip(Lab.hosts, addresses ?? Lab.hosts.map(\.address)).map { "{name: \($0.member), address: \"\($1)\"}" },
       spec: [
         "transport: {plugin: \(plugins.transport), with: {user: \(user), identityFile: \(Lab.cache)/\(key), "

@@ -6,7 +6,7 @@ enum Lab {
   /// Whether the lab with this run's name is up. Only root can use it.
   static let isUp = geteuid() == 0 && FileManager.default.fileExists(atPath: folder + "/up")
 
-  private static let variables = ProcessInfo.processInfo.environment
+  static let variables = ProcessInfo.processInfo.environment
   /// What is built only once, including the keys.
   static let cache = variables["QUORATE_LAB_CACHE"] ?? "/var/tmp/quorate-lab"
   private static let name = variables["QUORATE_LAB_NAME"] ?? "quorate"
@@ -23,13 +23,31 @@ enum Lab {
   static let hosts = Array(all.prefix(3))
 
   /// All the lab's hosts; three if it is not up.
-  static let all = (0..<max(3, count)).map {
+  static let all = (0..<max(3, lines("hosts").count)).map {
     LabHost(name: "host\($0)", member: "infra\($0)", address: "\(network).\(11 + $0)")
   }
 
-  private static var count: Int {
-    let names = try? String(contentsOfFile: folder + "/hosts", encoding: .utf8)
-    return names?.split(separator: "\n").count ?? 0
+  /// The machines for a control plane: `Tests/Lab/up --nodes`. No member is on them.
+  static let nodes = lines("nodes").enumerated().map {
+    LabHost(name: $1, member: $1, address: "\(network).\(21 + $0)")
+  }
+
+  /// The version of kubeadm and kubelet on the hosts and in the mirror, like `v1.33.4`.
+  static let kubernetes = "v" + (lines("kubernetes").first ?? "1.33.4")
+
+  /// Whether that is 1.20, the oldest that is tried.
+  static let isOldest = kubernetes.hasPrefix("v1.20.")
+
+  /// Where its images are from, and the one of its sandboxes.
+  static let registry = isOldest ? "k8s.gcr.io" : "registry.k8s.io"
+  static let pauseImage = registry + (isOldest ? "/pause:3.2" : "/pause:3.10")
+
+  /// The `apiVersion` of its kubeadm's configuration.
+  static let kubeadmAPI = "kubeadm.k8s.io/" + (isOldest ? "v1beta2" : "v1beta4")
+
+  private static func lines(_ file: String) -> [String] {
+    let text = try? String(contentsOfFile: "\(folder)/\(file)", encoding: .utf8)
+    return text?.split(separator: "\n").map(String.init) ?? []
   }
 
   /// The path of one of the lab's commands.
@@ -162,6 +180,11 @@ private actor Founded {
     if !altering { owner = someone }
     return someone
   }
+}
+
+extension Trait where Self == ConditionTrait {
+  /// For scenarios about Kubernetes 1.20, or that upgrade from it.
+  static var needsOldest: Self { .enabled(if: Lab.isOldest, "it needs Tests/Lab/up --kubernetes 1.20.2") }
 }
 
 /// All scenarios on the lab, one after the other, because there is only one lab.
