@@ -111,7 +111,8 @@ struct MemberPod {
     + "trap 'mv -f -- \"$2\" \"$1\"' EXIT; trap 'exit 1' HUP INT TERM; "
     + "[ ! -e \"$1\" ] || mv -f -- \"$1\" \"$2\" || exit 1; "
     + "i=0; while \(etcdText) | grep -q .; do "
-    + "i=$((i + 1)); [ \"$i\" -lt 120 ] || { echo \"the container does not end\"; exit 1; }; sleep 1; done"
+    + "i=$((i + 1)); [ \"$i\" -lt 500 ] || { echo \"the container does not end\"; exit 1; }; "
+    + "sleep 0.2 2>/dev/null || { i=$((i + 4)); sleep 1; }; done"
 
   var restart: HostCommand { command(Self.restartText, summary: "restart member \(host.name)") }
 

@@ -54,6 +54,10 @@ public struct SystemdKubelet: ServiceManager {
     reply.activation = Self.activation(unit: unit, command: files.command)
     reply.needsActivation = Self.needsActivation(unit: unit, process: host.process, files: files)
     reply.watchPause = Self.watchPause
+    if version >= PodBackOff.firstVersion {
+      reply.restart = [PodBackOff.skipAfterChange(of: member.host)]
+      reply.restartUnchanged.append(PodBackOff.skip)
+    }
     reply.runtimeEndpoint = host.runtime?.endpoint
     return reply
   }
