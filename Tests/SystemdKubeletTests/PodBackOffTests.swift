@@ -1,4 +1,4 @@
-import QuorateCore
+import QuorateKubeadm
 import QuorateTesting
 import SystemdKubelet
 import Testing
