@@ -24,15 +24,14 @@ struct CodesInSources {
     "go.mod", "transport.close",
     "transport.open", "transport.run", "transport.shutdown", "transport.stream", "etcd.service", "kubelet.service",
     "containerd.service", "quorate-no-swap.service", "swap.target", "runc.sha256sum", "io.containerd.cri.v1.runtime",
-    "quorate-etcd.service", "plugins.d", "quorate.lock", "k8s.gcr.io", "registry.k8s.io", "kubeadm.k8s.io",
-    "customresourcedefinitions.apiextensions.k8s.io",
+    "quorate-etcd.service", "plugins.d", "quorate.lock", "k8s.gcr.io",
     "io.containerd.cri.v1", "io.containerd.grpc.v1.cri", "elsewhere.example", "infra0.example.com", "v1.20.2",
     "v.0123456789", "limits.answer", "settings.validity", "error", "health", "kubelet", "environment", "interrupted",
     "waiting",
   ]
 
   private static let otherBeginnings = ["systemd-kubelet.", "systemd-etcd.", "spec."]
-  private static let otherEnds = [".crt", ".key", ".yaml", ".so", ".py", ".sh", ".json"]
+  private static let otherEnds = [".crt", ".key", ".yaml", ".so", ".py", ".sh", ".json", ".k8s.io"]
 
   init() throws {
     var written: [String: String] = [:]

@@ -20,7 +20,7 @@ import Testing
     }
   }
 
-  private static func input(_ states: [ObservedClusters.State] = [.healthy, .healthy, .healthy], alarm: Bool = false)
+  static func input(_ states: [ObservedClusters.State] = [.healthy, .healthy, .healthy], alarm: Bool = false)
     -> PlanInput
   {
     var input = PlannerInputs().input(isFounded: true)
@@ -30,18 +30,18 @@ import Testing
     return input
   }
 
-  private static func request(_ objects: SelectedObjects, _ present: PresentKeys?) -> RestoreObjects {
+  static func request(_ objects: SelectedObjects, _ present: PresentKeys?) -> RestoreObjects {
     RestoreObjects(
       clusterID: "1", members: [], prefix: "/registry", objects: objects.objects, leftOut: objects.leftOut,
       present: present)
   }
 
-  private static func codes(_ plan: Plan, _ severity: Finding.Severity) -> [String] {
+  static func codes(_ plan: Plan, _ severity: Finding.Severity) -> [String] {
     plan.findings.filter { $0.severity == severity }.map(\.code)
   }
 
   /// The names of what a plan puts back.
-  private static func back(_ plan: Plan) -> [String] {
+  static func back(_ plan: Plan) -> [String] {
     plan.stages.flatMap(\.hosts).flatMap(\.steps).flatMap { step -> [String] in
       if case .etcd(.putBack(let keys)) = step { keys.map(\.name) } else { [] }
     }
@@ -86,10 +86,10 @@ import Testing
       }, "\(without.findings)")
     let both = Self.request(try await Self.selected(["configmaps/shop/a", "namespaces/shop"]), PresentKeys())
     let plan = both.plan(for: Self.input())
-    #expect(!plan.isRefused && Self.back(plan) == ["namespaces shop", "configmaps shop/a"], "\(plan.findings)")
+    #expect(!plan.isRefused && Self.back(plan) == ["configmaps shop/a", "namespaces shop"], "\(plan.findings)")
   }
 
-  @Test func `Pods alone are refused`() async throws {
+  @Test func `A plan that would leave everything out is refused`() async throws {
     let plan = Self.request(try await Self.selected(["pods/shop/"]), PresentKeys()).plan(for: Self.input())
     #expect(plan.isEmpty && Self.codes(plan, .error) == ["restore.left-out"], "\(plan.findings)")
   }
@@ -160,8 +160,8 @@ import Testing
       // This run has already put it back, so it is not written again if someone deletes it.
       store[Self.key("c")] = nil
       store[Self.key("b")] = "b"
-      guard case .done(_) = await run.execution.putBack(keys, facts) else {
-        Issue.record("everything is there")
+      guard case .refused(_, _, "restore.deleted-again") = await run.execution.putBack(keys, facts) else {
+        Issue.record("one of them is not there")
         return
       }
       #expect(store.writes.count == 2)

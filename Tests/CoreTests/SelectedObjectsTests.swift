@@ -1,3 +1,4 @@
+import QuorateTesting
 import SnapshotMaker
 import Testing
 
@@ -17,21 +18,16 @@ import Testing
       let reader = SnapshotReader()
       bytes.withUnsafeBytes { reader.take($0) }
       _ = try reader.finish()
-      var revisions = SnapshotRevisions(try reader.keyPages())
-      var collector = ObjectCollector(selection)
-      try bytes.withUnsafeBytes { try revisions.take($0) { collector.add($0) } }
-      return try collector.finish()
+      let pages = try reader.keyPages()
+      var selected = try await ObjectCollector.select(selection) { empty in
+        var revisions = SnapshotRevisions(pages)
+        var collector = empty
+        do { try bytes.withUnsafeBytes { try revisions.take($0) { collector.add($0) } } } catch { Issue.record(error) }
+        return collector
+      }
+      selected.wait = { _ in }
+      return selected
     }
-  }
-
-  /// A field of a protobuf message that has a length.
-  private static func field(_ number: UInt8, _ content: [UInt8]) -> [UInt8] {
-    [number << 3 | 2, UInt8(content.count)] + content
-  }
-
-  /// An object as a kube-apiserver stores it, with these fields in its metadata.
-  private static func object(_ metadata: [UInt8]) -> [UInt8] {
-    Array("k8s\0".utf8) + field(1, field(1, Array("v1".utf8))) + field(2, field(1, field(1, [97]) + metadata))
   }
 
   private static func fill(_ maker: inout SnapshotMaker) throws {
@@ -42,9 +38,10 @@ import Testing
     try maker.delete("/registry/configmaps/shop/gone")
     try maker.put("/registry/configmaps/shopping/prices", Array("others".utf8))
     try maker.put("/registry/namespaces/shop", Array("namespace".utf8))
-    try maker.put("/registry/pods/shop/web", object([]))
-    try maker.put("/registry/replicasets/shop/web-1", object(field(13, field(3, [97]))))
-    try maker.put("/registry/secrets/shop/leaving", object(field(9, [8, 1])))
+    try maker.put("/registry/pods/shop/web", StoredValue.object(owners: [.init("apps/v1", "ReplicaSet", "web-1")]))
+    try maker.put(
+      "/registry/replicasets/shop/web-1", StoredValue.object(owners: [.init("apps/v1", "Deployment", "web")]))
+    try maker.put("/registry/secrets/shop/leaving", StoredValue.object(isBeingDeleted: true))
     try maker.put("/registry/secrets/shop/token", Array("k8s:enc:aescbc:v1:key1:\u{1}\u{2}".utf8))
     try maker.put(
       "/registry/example.org/shops/shop/first",
@@ -71,8 +68,7 @@ import Testing
 
   @Test func `The newest value counts, and deleted objects do not exist`() async throws {
     let one = try await Self.selected(ObjectSelection(names: ["configmaps/shop/prices"]), Self.fill)
-    let value = one.value(of: "/registry/configmaps/shop/prices")
-    #expect(value?.withBytes { Array($0) } == Array("new".utf8))
+    #expect(one.has(Array("new".utf8), at: "/registry/configmaps/shop/prices"))
     #expect(one.objects.first?.key.revision == 4 && one.objects.first?.key.bytes == 3)
     let gone = try await Self.selected(ObjectSelection(names: ["configmaps/shop/gone"]), Self.fill)
     #expect(gone.isEmpty && gone.wasDeleted)
@@ -80,11 +76,11 @@ import Testing
     #expect(never.isEmpty && !never.wasDeleted)
   }
 
-  @Test func `A namespace comes first and with what people made in it, not with what Kubernetes makes`() async throws {
+  @Test func `A namespace comes with what people made in it, not with what Kubernetes makes`() async throws {
     let selected = try await Self.selected(ObjectSelection(names: [], namespaces: ["shop"]), Self.fill)
     #expect(
       selected.objects.map(\.key.name) == [
-        "namespaces shop", "configmaps shop/hours", "configmaps shop/prices", "shops.example.org shop/second",
+        "configmaps shop/hours", "configmaps shop/prices", "shops.example.org shop/second", "namespaces shop",
         "secrets shop/token",
       ])
     #expect(
@@ -100,6 +96,66 @@ import Testing
     #expect(try await Self.names(["replicasets/shop/web-1"]) == ["replicasets shop/web-1"])
     #expect(try await Self.names(["replicasets/shop/"]) == [])
     #expect(try await Self.names(["pods/shop/web"]) == [])
+  }
+
+  @Test func `Bare pods, and the Endpoints of a Service without a selector, are selected`() async throws {
+    func fill(_ maker: inout SnapshotMaker) throws {
+      try maker.put("/registry/pods/shop/bare", StoredValue.object())
+      for (path, hasSelector) in [("shop/web", true), ("shop/bank", false), ("default/kubernetes", false)] {
+        try maker.put("/registry/services/endpoints/\(path)", StoredValue.object())
+        try maker.put("/registry/services/specs/\(path)", StoredValue.service(hasSelector: hasSelector))
+      }
+      try maker.put("/registry/endpointslices/shop/own", StoredValue.object())
+      try maker.put("/registry/endpointslices/shop/web-1", StoredValue.object(owners: [.init("v1", "Service", "web")]))
+    }
+    let found = try await Self.selected(ObjectSelection(names: ["pods/", "endpoints/", "endpointslices/"]), fill)
+    #expect(found.objects.map(\.key.name) == ["endpointslices shop/own", "pods shop/bare", "endpoints shop/bank"])
+    #expect(found.leftOut[.ofCluster] == ["endpoints default/kubernetes", "endpoints shop/web"])
+    #expect(try await Self.selected(ObjectSelection(names: ["ep/shop/bank", "po/shop/bare"]), fill).objects.count == 2)
+  }
+
+  @Test func `Kinds are taken as kubectl takes them, with the names in their definitions`() async throws {
+    func names(_ name: String) async throws -> [String] {
+      try await Self.selected(ObjectSelection(names: [name])) { maker in
+        try maker.put("/registry/services/specs/shop/web", [1])
+        try maker.put("/registry/serving.knative.dev/services/shop/web", [1])
+        try maker.put("/registry/example.org/mice/shop/first", [1])
+        try maker.put(
+          "/registry/apiextensions.k8s.io/customresourcedefinitions/mice.example.org", StoredValue.definitionOfMice)
+        try maker.put("/registry/gateway.networking.k8s.io/gateways/shop/door", [1])
+        try maker.put("/registry/networking.istio.io/gateways/shop/mesh", [1])
+      }.objects.map(\.key.name)
+    }
+    #expect(try await names("services/shop/") == ["services shop/web"])
+    #expect(try await names("services.serving.knative.dev/shop/") == ["services.serving.knative.dev shop/web"])
+    for kind in ["mice", "Mouse", "ms", "mouse.example.org", "ms.v1.example.org"] {
+      #expect(try await names("\(kind)/shop/first") == ["mice.example.org shop/first"], "\(kind)")
+    }
+    #expect(try await names("crd/mice.example.org").count == 1)
+    #expect(try await names("Gateway/shop/door") == ["gateways.gateway.networking.k8s.io shop/door"])
+    let failure = await #expect(throws: RunFailure.self) { try await names("Gateway/shop/") }
+    #expect(failure?.code == "restore.ambiguous" && failure?.why.contains("gateways.networking.istio.io") == true)
+  }
+
+  @Test func `Damaged values never crash the program`() {
+    var mutations = EtcdMutations(seed: 3)
+    let owner = StoredValue.Owner("example.org/v1", "Mouse", "first")
+    let values = [
+      ("secrets", StoredValue.token(of: "robot")),
+      ("persistentvolumeclaims", StoredValue.claim("disk", owners: [owner])),
+      ("persistentvolumes", StoredValue.volume(of: "data")), ("mice.example.org", StoredValue.definitionOfMice),
+    ]
+    for (kind, value) in values {
+      for _ in 0..<EveryTest.inputs(2000) {
+        mutations.damaged(value).withUnsafeBytes { bytes in
+          _ = KindDefinition(bytes)
+          _ = StoredMessage.value(bytes, withoutMetadata: StoredMetadata.ownersField)
+          let metadata = StoredMetadata(bytes, kind: kind)
+          _ = ObjectTie.all(
+            of: StoredObject(kind, "shop", "a"), metadata, keys: ObjectKeys(prefix: "/"), definitions: [])
+        }
+      }
+    }
   }
 
   @Test(arguments: ["", "/", "/registry/", "configmaps"])

@@ -50,6 +50,22 @@ import Testing
     #expect(object("/registry/pods/shop/web", prefix: prefix) == nil)
   }
 
+  @Test(arguments: [
+    ("deployment.apps", "deployments"), ("deployments.v1.apps", "deployments"), ("deploy", "deployments"),
+    ("ingresses.networking.k8s.io", "ingress"), ("ing.networking", "ingress"), ("cm", "configmaps"),
+    ("pvc", "persistentvolumeclaims"), ("Gateway", "gateway.networking.k8s.io/gateways"), ("svc", "services/specs"),
+    ("Endpoints", "services/endpoints"), ("pods.v1.", "pods"), ("roles", "roles"), ("Sandbox", "example.org/sandboxes"),
+  ])
+  func `A kind has the names that kubectl takes`(_ name: String, _ folder: String) throws {
+    let filter = ObjectFilter(namespaces: [], kinds: [name])
+    let key = "/registry/\(folder)/shop/web"
+    let meant = try #require(object(key))
+    #expect(filter.accepts(meant) && ObjectKeys(prefix: "/registry").key(of: meant) == key)
+    for other in ["serving.knative.dev/services", "iam.example.org/roles", "example.org/deployments", "secrets"] {
+      #expect(!filter.accepts(try #require(object("/registry/\(other)/shop/web"))))
+    }
+  }
+
   @Test func `A filter accepts kinds as people write them`() throws {
     func accepts(_ key: String, _ kinds: [String], _ namespaces: [String] = []) throws -> Bool {
       ObjectFilter(namespaces: namespaces, kinds: kinds).accepts(try #require(object(key)))

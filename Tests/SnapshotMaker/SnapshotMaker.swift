@@ -45,8 +45,8 @@ package struct SnapshotMaker {
   /// Sets a key.
   package mutating func put(_ key: String, _ value: [UInt8]) throws { try put(Array(key.utf8), value) }
 
-  /// Sets a key that does not have to be text.
-  package mutating func put(_ key: [UInt8], _ value: [UInt8]) throws {
+  /// Sets a key that does not have to be text, and that may end with a lease.
+  package mutating func put(_ key: [UInt8], _ value: [UInt8], lease: UInt64? = nil) throws {
     revision += 1
     var message = Self.field(1, key)
     // create_revision, mod_revision and version. etcd leaves out fields that are 0 or empty.
@@ -55,6 +55,10 @@ package struct SnapshotMaker {
       Self.append(variable: UInt64(value), to: &message)
     }
     if !value.isEmpty { message += Self.field(5, value) }
+    if let lease {
+      message.append(6 << 3)
+      Self.append(variable: lease, to: &message)
+    }
     try add(message, suffix: [])
   }
 

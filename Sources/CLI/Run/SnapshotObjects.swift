@@ -1,7 +1,7 @@
 internal import QuorateCore
 
-/// Reads single objects from a snapshot in a file on this machine. An encrypted one is decrypted twice, and is never
-/// on the disk in plain text.
+/// Reads single objects from a snapshot in a file on this machine. An encrypted one is decrypted each time that it is
+/// read, and is never on the disk in plain text.
 struct SnapshotObjects {
   let path: String
   /// A program that decrypts it; nil: none.
@@ -17,22 +17,31 @@ struct SnapshotObjects {
     let checked = try await checking.check()
     let pages: SnapshotKeyPages
     do throws(SnapshotFault) { pages = try reader.keyPages() } catch { throw SnapshotComparing.damaged(path, error) }
+    let objects = try await ObjectCollector.select(selection) { collector throws(RunFailure) in
+      try await read(pages, from: checking, into: collector)
+    }
+    guard !objects.isEmpty else { throw nothing(selection, objects) }
+    return (checked, objects)
+  }
+
+  /// Passes every revision of the snapshot to a collector.
+  private func read(
+    _ pages: SnapshotKeyPages, from checking: SnapshotChecking, into collector: ObjectCollector
+  ) async throws(RunFailure) -> ObjectCollector {
     let stream = try await checking.source.open()
-    let result = await DetachedThread.value { [path] () -> Result<SelectedObjects, RunFailure> in
-      var collector = ObjectCollector(selection)
+    let result = await DetachedThread.value { [path] () -> Result<ObjectCollector, RunFailure> in
+      var collector = collector
       if let fault = pages.read(from: stream.descriptor, { collector.add($0) }) {
         return .failure(SnapshotComparing.damaged(path, fault))
       }
-      do throws(RunFailure) { return .success(try collector.finish()) } catch { return .failure(error) }
+      return .success(collector)
     }
     // If the program failed, that is why something is missing.
     if let failure = await stream.close() { throw failure }
     guard let result else {
       throw RunFailure(code: "run.internal", what: "no thread can be started", why: "the system allows no more")
     }
-    let objects = try result.get()
-    guard !objects.isEmpty else { throw nothing(selection, objects) }
-    return (checked, objects)
+    return try result.get()
   }
 
   private func nothing(_ selection: ObjectSelection, _ objects: SelectedObjects) -> RunFailure {

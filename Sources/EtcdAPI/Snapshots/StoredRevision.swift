@@ -9,6 +9,8 @@ package struct StoredRevision {
   package var revision: (main: Int64, sub: Int64)
   /// Whether the key was deleted.
   package var isDeletion: Bool
+  /// Whether the key was to end with a lease.
+  package var hasLease = false
   /// The entry as the bucket has it.
   let entry: LeafElements.Element
   /// The page that the entry is on.
@@ -29,7 +31,9 @@ package struct StoredRevision {
     while !message.isAtEnd {
       guard let tag = message.number() else { return nil }
       switch tag & 7 {
-      case 0: guard message.number() != nil else { return nil }
+      case 0:
+        guard let number = message.number() else { return nil }
+        if tag >> 3 == 6 { hasLease = number != 0 }
       case 2:
         guard let part = message.part() else { return nil }
         if tag >> 3 == 1 { key = part }
@@ -42,7 +46,8 @@ package struct StoredRevision {
   /// A protobuf message, read from its beginning to its end (protobuf.dev, "Encoding").
   package struct Message {
     private let bytes: UnsafeRawBufferPointer
-    private var offset = 0
+    /// How many bytes were read.
+    package private(set) var offset = 0
 
     /// Starts before the first field.
     package init(bytes: UnsafeRawBufferPointer) { self.bytes = bytes }

@@ -44,6 +44,10 @@ extension ExplanationSubject {
       What is left of the cluster when these members leave. If the others are not a quorum, this is an error.
       fix: Bring the other members up first. `quorate health` says what they lack.
 
+      restore.ambiguous
+      Several API groups have a kind of this name, and the snapshot has selected objects of more than one of them.
+      fix: Write the kind with its group, as in `gateways.networking.istio.io`.
+
       restore.apart
       The hosts' data may be of different clusters, so Quorate does not choose between them.
       fix: Name the host to restore from with `--from-member HOST`.
@@ -51,6 +55,11 @@ extension ExplanationSubject {
       restore.data-left
       Enough hosts still have their data for a quorum. If their members start, nothing is lost.
       fix: Try that first, with `quorate apply`.
+
+      restore.deleted-again
+      Objects were put back, and were gone again five seconds later. Kubernetes deletes an object whose owner is missing, a
+      token whose account is missing, and a finished Job whose time is up. The other objects are back.
+      fix: Bring back what they belong to, or stop the controller that deletes them. Then run the same command again.
 
       restore.encrypted
       The kube-apiserver encrypted these objects before it wrote them. It can read them only if it still has the key.
@@ -61,8 +70,8 @@ extension ExplanationSubject {
       fix: Finish it on all of them: run `quorate restore FILE` with the same snapshot.
 
       restore.left-out
-      These objects were selected, but are of no use when they come from a snapshot: the cluster makes them itself, or
-      would delete them again.
+      These objects were selected, but are of no use when they come from a snapshot: the cluster makes them itself or
+      would delete them again, or their keys had a lease and would now stay forever.
       fix: Other objects are not affected. The message says how you can get these.
 
       restore.less
@@ -79,11 +88,17 @@ extension ExplanationSubject {
 
       restore.newer
       An object exists and differs from the one in the snapshot. It is left as it is, so that no newer data is lost.
-      fix: To get the old one back, delete the object first. Then run the same command again.
+      fix: To get the old one back, delete the object first. Then run the same command again. Do not delete a namespace, a
+      definition, a claim or a volume for that: the data in it goes too.
 
       restore.no-data
       The host has no data that can be rescued.
       fix: Name a host that still has its data, or restore the latest snapshot with `quorate restore FILE`.
+
+      restore.no-volume
+      A claim comes back, but its PersistentVolume is gone or belongs to another claim. Kubernetes marks the claim as Lost,
+      and pods that use it do not start.
+      fix: If the disk still exists, bring the volume back too, with another `--only`. If not, create the claim anew.
 
       restore.none
       No restore is under way, so there is nothing to undo.
@@ -122,6 +137,11 @@ extension ExplanationSubject {
       fix: If their hosts are gone, take them out with `quorate member remove NAME`. Otherwise add them to the
       configuration.
 
+      restore.pull-secrets
+      Kubernetes has made the account `default` anew, without the `imagePullSecrets` of the old one. It is left as it is,
+      because running pods have tokens of the new account.
+      fix: Add them with the kubectl command in the message.
+
       restore.quorum
       The cluster has a quorum, so there is no need to rescue data from one member.
       fix: Take a snapshot with `quorate snapshot save`, and restore that one. If an alarm is active, see `quorate
@@ -139,6 +159,11 @@ extension ExplanationSubject {
       So many objects cannot be put back one by one.
       fix: Select fewer at a time, or restore the whole cluster.
 
+      restore.unclaimed
+      A PersistentVolume would come back without the claim that it was bound to. Kubernetes then runs the reclaim
+      policy that the volume had in the snapshot. Unless that is Retain, it deletes what is on the disk, so this is refused.
+      fix: Bring the claim back too, with another `--only`. Or create the volume anew with kubectl, with the policy Retain.
+
       restore.undo-loss
       What was written since the data was exchanged is no longer in the cluster. It is kept next to the members' data.
 
@@ -150,6 +175,11 @@ extension ExplanationSubject {
       The snapshot has no record next to it, and its members are not those of this cluster.
       fix: Check that it is the right file.
 
+      restore.unread
+      These objects are encrypted, so Quorate cannot read their owners, accounts or volumes, or whether they were being
+      deleted. They are put back without those checks.
+      fix: Look at them afterwards with kubectl.
+
       restore.version
       The snapshot is from a newer etcd than the members run, and an older one cannot read it.
       fix: Set the version that the snapshot is from, and run `quorate apply` when the restore is done.
@@ -158,6 +188,16 @@ extension ExplanationSubject {
       Some hosts cannot be reached. The cluster can be restored without them.
       fix: If they are gone for good, take them out of the configuration and restore. Add others afterwards with
       `quorate member add NAME=ADDRESS`.
+
+      restore.without-owners
+      Claims or Secrets come back without the references to their owners, because Kubernetes would delete them if these
+      owners are gone. Everything else in them is as it was.
+      fix: Check afterwards that their controllers use them. To keep an owner, bring it back in the same command.
+
+      restore.would-be-deleted
+      These objects are left out, because Kubernetes would delete them at once: the account of a token, the node of a pod,
+      or their owner is gone. One that was made anew under the same name does not count, except for a node.
+      fix: Bring back what they belong to, with another `--only`. Or create them anew with kubectl.
 
       revision.not-raised
       The cluster's revision goes back to the snapshot's. Clients that watch for changes may miss some.

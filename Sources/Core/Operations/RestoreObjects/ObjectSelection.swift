@@ -42,47 +42,64 @@ package struct ObjectSelection: Sendable, Codable, Hashable {
 
 /// Tells which keys are selected.
 struct SelectedKeys: Sendable {
-  private typealias Wanted = (kind: ObjectFilter, rest: String)
+  /// What one `--only` asks for.
+  private struct Wanted {
+    let word: String
+    let kind: KindName
+    let rest: String
+
+    func match(_ object: StoredObject) -> ObjectSelection.Match? {
+      let path = object.path
+      guard path.hasPrefix(rest), kind.means(object.group.kind) else { return nil }
+      return path == rest ? .named : rest.isEmpty || rest.hasSuffix("/") ? .among : nil
+    }
+  }
 
   let keys: ObjectKeys
   private let plain: [[UInt8]]
   private let objects: [Wanted]
   private let namespaces: Set<String>
 
-  init(_ selection: ObjectSelection) {
+  /// - Parameter definitions: The custom kinds, as far as they are known.
+  init(_ selection: ObjectSelection, definitions: [KindDefinition]) {
     keys = ObjectKeys(prefix: selection.prefix)
     plain = selection.names.filter { $0.hasPrefix("/") }.map { Array($0.utf8) }
     objects = selection.names.filter { !$0.hasPrefix("/") }.map { name in
-      let kind = name.prefix { $0 != "/" }
-      return (ObjectFilter(namespaces: [], kinds: [String(kind)]), String(name.dropFirst(kind.count + 1)))
+      let word = String(name.prefix { $0 != "/" })
+      return Wanted(
+        word: word, kind: KindName(word, definitions: definitions), rest: String(name.dropFirst(word.count + 1)))
     }
     namespaces = Set(selection.namespaces)
   }
 
+  /// The kinds that are asked for.
+  var kinds: [KindName] { objects.map(\.kind) }
+
   /// How a key was asked for; nil: it was not.
-  func match(_ key: UnsafeRawBufferPointer) -> ObjectSelection.Match? {
+  ///
+  /// - Parameter object: The object that it is of.
+  func match(_ key: UnsafeRawBufferPointer, _ object: StoredObject?) -> ObjectSelection.Match? {
     var isAmong = false
     for wanted in plain where key.starts(with: wanted) {
       if key.count == wanted.count { return .named }
       if wanted.last == UInt8(ascii: "/") { isAmong = true }
     }
-    guard !objects.isEmpty || !namespaces.isEmpty, let object = keys.object(key) else { return isAmong ? .among : nil }
-    let name = object.path
-    for wanted in objects where name.hasPrefix(wanted.rest) && wanted.kind.accepts(object) {
-      if name == wanted.rest { return .named }
-      if wanted.rest.isEmpty || wanted.rest.hasSuffix("/") { isAmong = true }
+    guard let object else { return isAmong ? .among : nil }
+    for wanted in objects {
+      guard let match = wanted.match(object) else { continue }
+      if match == .named { return .named }
+      isAmong = true
     }
     let namespace = object.group.kind == StoredObject.namespaces ? object.name : object.group.namespace
     return isAmong || namespace.map(namespaces.contains) == true ? .among : nil
   }
-}
 
-extension StoredObject {
-  /// The kind of namespaces themselves.
-  static let namespaces = "namespaces"
-  /// The kind of definitions of custom resources.
-  static let definitions = "customresourcedefinitions.apiextensions.k8s.io"
-
-  /// `shop/prices`, or `node-1` if the kind has no namespaces.
-  var path: String { (group.namespace.map { $0 + "/" } ?? "") + name }
+  /// The first word that has selected objects of several kinds, and these kinds.
+  func ambiguity(among found: [StoredObject]) -> (word: String, kinds: [String])? {
+    for wanted in objects {
+      let kinds = Set(found.filter { wanted.match($0) != nil }.map(\.group.kind))
+      if kinds.count > 1 { return (wanted.word, kinds.sorted()) }
+    }
+    return nil
+  }
 }

@@ -1,45 +1,37 @@
 /// Puts objects back, as a step of a plan.
 extension PlanExecution {
-  /// Creates keys with their values from a snapshot, each in a transaction that writes nothing if the key exists. So
-  /// a value written by someone else is never lost, and it is safe to ask again after a lost answer.
+  /// Creates keys with their values from a snapshot. It is done once they have stayed for some seconds.
   func putBack(_ keys: [SnapshotKey], _ facts: ClusterFacts) async -> Attempt {
-    guard let objects = settings.selectedObjects, keys.allSatisfy({ objects.value(of: $0.key) != nil }) else {
+    guard let selected = settings.selectedObjects, let objects = selected.objects(at: keys) else {
       return .refused(
         "this run was not given the snapshot",
         fix: "give it one: `quorate restore FILE --only KIND/NAMESPACE/NAME`")
     }
-    var occupied: [String] = []
+    var writer = ObjectWriter(objects, of: selected)
     let attempt = await asking(leaderOf: facts, besides: nil, isDone: true) { client in
-      for key in keys where !stop.isRequested && !objects.isWritten(key.key) {
-        guard let value = objects.value(of: key.key) else { continue }
-        let name = Array(key.key.utf8)
-        // It gets no lease: what had one is left out (``ObjectCollector``).
-        let answer = try await client.transaction(
-          EtcdTransaction(when: [.absent(name)], [.put(value, at: name)], otherwise: [.get(name)]))
-        // The same value was put there by this run, or by one that was killed.
-        let there = (answer.pairs.first ?? nil)?.value ?? []
-        if answer.succeeded || value.withBytes({ $0.elementsEqual(there) }) {
-          objects.noteWritten(key.key)
-        } else {
-          occupied.append(key.name)
-        }
-      }
+      try await writer.write(by: client, until: stop)
+      if writer.isThrough { try await writer.lookAgain(by: client) }
     }
     switch attempt {
     case .again, .refused: return attempt
     case .done(_): break
     }
-    let done = keys.count { objects.isWritten($0.key) }
-    if done + occupied.count < keys.count {
+    let count = "\(writer.back) of \(keys.count) are back"
+    guard writer.isThrough else {
       return .refused(
-        "you asked to stop; \(done) of \(keys.count) are back", fix: "run the same command again: it continues",
-        code: "transport.cancelled")
+        "you asked to stop; \(count)", fix: "run the same command again: it continues", code: "transport.cancelled")
     }
-    guard occupied.isEmpty else {
-      return .refused(
-        "somebody has created \(occupied.joined(separator: ", ")) in the meantime, and that is left as it is",
-        fix: "look at what is there now; \(done) of \(keys.count) are back", code: "restore.newer")
-    }
-    return .done
+    let faults = [
+      (writer.occupied, "somebody has created these in the meantime, and they are left as they are"),
+      (writer.withheld, "these belonged to them, and were not written"),
+      (writer.deleted, "these were written, and deleted again within seconds"),
+    ].filter { !$0.0.isEmpty }.map { "\($0.1): \(ObjectFindings.list($0.0.map(\.key.name)))" }
+    guard !faults.isEmpty else { return .done }
+    let why = (faults + [count]).joined(separator: "; ")
+    guard writer.occupied.isEmpty else { return .refused(why, fix: "look at what is there now", code: "restore.newer") }
+    return .refused(
+      why,
+      fix: "bring back what they belong to, such as an owner or an account, or stop the controller that deletes them; "
+        + "then run the same command again", code: "restore.deleted-again")
   }
 }

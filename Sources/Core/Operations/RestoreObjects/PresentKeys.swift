@@ -4,17 +4,19 @@ struct PresentKeys: Sendable, Codable, Hashable {
   var same: Set<String> = []
   /// Keys with another value, and the revision of their last change.
   var changed: [String: Int64] = [:]
-  /// What the objects need (``Need``), as far as it exists and stays.
+  /// What the objects are tied to (``ObjectTie``), as far as it exists and stays.
   var needed: Set<String> = []
+  /// What the values at all these keys say, if they can be read.
+  var metadata: [String: StoredMetadata] = [:]
 
   /// Whether a key exists.
   func contains(_ key: String) -> Bool { same.contains(key) || changed[key] != nil }
 
-  /// Something without which an object is of no use.
-  struct Need: Sendable, Hashable {
-    var key: String
-    /// How people know it: `namespaces/shop`.
-    var name: String
+  /// Whether the very object that a tie leads to exists and stays; nil: one of that name does, and cannot be read.
+  func holds(_ tie: ObjectTie) -> Bool? {
+    guard needed.contains(tie.key) else { return false }
+    guard let uid = tie.uid else { return true }
+    return metadata[tie.key]?.uid.map { $0 == uid }
   }
 
   /// Asks one member that serves after the other, until one answers. Each answer is at least as new as the call.
@@ -42,18 +44,19 @@ struct PresentKeys: Sendable, Codable, Hashable {
     _ request: RestoreObjects, _ values: SelectedObjects, by client: any EtcdAccess
   ) async throws(EtcdError) -> PresentKeys {
     var present = PresentKeys()
-    let keys = request.objects.map(\.key)
-    for (key, pair) in zip(keys, try await pairs(of: keys.map(\.key)[...], by: client)) {
+    let objectKeys = ObjectKeys(prefix: request.prefix)
+    let wanted = Set(request.objects.map(\.key.key))
+    let needed = Set(request.objects.flatMap(\.ties).map(\.key))
+    let keys = needed.union(wanted).sorted()
+    for (key, pair) in zip(keys, try await pairs(of: keys[...], by: client)) {
       guard let pair else { continue }
-      let isSame = values.value(of: key.key)?.withBytes { $0.elementsEqual(pair.value) } ?? false
-      if isSame { present.same.insert(key.key) } else { present.changed[key.key] = pair.modRevision }
-    }
-    let needed = Set(request.objects.flatMap { $0.needs(below: request.prefix) }.map(\.key)).sorted()
-    for (key, pair) in zip(needed, try await pairs(of: needed[...], by: client)) {
-      guard let pair else { continue }
-      // A namespace takes all that is in it along.
-      let isLeaving = pair.value.withUnsafeBytes { StoredMetadata($0)?.isBeingDeleted ?? false }
-      if !isLeaving { present.needed.insert(key) }
+      let kind = pair.key.withUnsafeBytes { objectKeys.object($0) }?.group.kind
+      let metadata = kind.flatMap { kind in pair.value.withUnsafeBytes { StoredMetadata($0, kind: kind) } }
+      present.metadata[key] = metadata
+      // A namespace takes all that is in it along, and an owner what it owns.
+      if needed.contains(key), metadata?.isBeingDeleted != true { present.needed.insert(key) }
+      guard wanted.contains(key) else { continue }
+      if values.has(pair.value, at: key) { present.same.insert(key) } else { present.changed[key] = pair.modRevision }
     }
     return present
   }
@@ -63,7 +66,7 @@ struct PresentKeys: Sendable, Codable, Hashable {
   }
 
   /// Reads keys, as many in one call as etcd takes, and as fit into its answer.
-  private static func pairs(
+  static func pairs(
     of keys: ArraySlice<String>, by client: any EtcdAccess
   ) async throws(EtcdError) -> [EtcdRange.Pair?] {
     guard !keys.isEmpty else { return [] }
@@ -81,30 +84,5 @@ struct PresentKeys: Sendable, Codable, Hashable {
     }
     let middle = keys.startIndex + keys.count / 2
     return try await pairs(of: keys[..<middle], by: client) + pairs(of: keys[middle...], by: client)
-  }
-}
-
-extension SelectedObjects.Object {
-  /// What must exist for it: its namespace, and the definition of a custom resource. A kube-apiserver does not show
-  /// objects without a definition, and accepts no changes in a missing namespace.
-  ///
-  /// - Parameter prefix: kube-apiserver's `--etcd-prefix`.
-  func needs(below prefix: String) -> [PresentKeys.Need] {
-    guard let group = object?.group else { return [] }
-    let beginning = ObjectKeys(prefix: prefix).beginning
-    var needs: [PresentKeys.Need] = []
-    if let namespace = group.namespace {
-      needs.append(PresentKeys.Need(key: "\(beginning)namespaces/\(namespace)", name: "namespaces/\(namespace)"))
-    }
-    // Definitions themselves, and APIService objects, are stored as custom resources are.
-    if group.kind.contains("."), !group.kind.hasSuffix(".apiextensions.k8s.io"),
-      !group.kind.hasSuffix(".apiregistration.k8s.io")
-    {
-      needs.append(
-        PresentKeys.Need(
-          key: "\(beginning)apiextensions.k8s.io/customresourcedefinitions/\(group.kind)",
-          name: "\(StoredObject.definitions)/\(group.kind)"))
-    }
-    return needs
   }
 }

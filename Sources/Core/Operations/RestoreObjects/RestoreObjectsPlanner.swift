@@ -9,11 +9,13 @@ struct RestoreObjectsPlanner {
     if !input.isFounded {
       findings.append(input.notFounded)
     } else if let present = request.present {
-      let missing = request.objects.filter { !present.contains($0.key.key) }
-      findings += origin + leftOut + newer(present) + lacking(missing, present) + encrypted(missing)
-      if !missing.isEmpty {
+      let returning = ReturningObjects(request.objects, present)
+      findings += origin
+      // Afterwards, all that was said before.
+      if !request.isDone { findings += ObjectFindings(request: request, present: present, returning: returning).all }
+      if !returning.objects.isEmpty {
         findings += closedGate
-        stages = SnapshotFirst(input: input).before([stage(missing)], findings: &findings)
+        stages = SnapshotFirst(input: input).before([stage(returning.objects)], findings: &findings)
       }
     } else if !findings.contains(where: { $0.severity == .error }) {
       let closed = closedGate
@@ -81,88 +83,5 @@ struct RestoreObjectsPlanner {
           why: "it has no record, and none of the members in it is one of \(input.spec.name)'s",
           fix: "check that it is the right file before you continue")
       ]
-  }
-
-  /// Objects that exist with another value. They are never overwritten, because there is no other copy of them.
-  private func newer(_ present: PresentKeys) -> [Finding] {
-    let changed = request.objects.filter { present.changed[$0.key.key] != nil }
-    guard !changed.isEmpty, !request.isDone else { return [] }
-    let last = changed.compactMap { present.changed[$0.key.key] }.max() ?? 0
-    return [
-      Finding(
-        // If nothing else was requested, this is not a success.
-        changed.count == request.objects.count ? .error : .warning, code: "restore.newer",
-        what: "something newer exists and is left as it is: \(Self.list(changed.map(\.key.name)))",
-        why: "it differs from the snapshot, and was last changed at revision \(last)",
-        fix: "to get an old one back, delete what exists, for example with kubectl, then run the same command again")
-    ]
-  }
-
-  /// Objects whose namespace or definition neither exists, nor comes back with them.
-  private func lacking(_ missing: [SelectedObjects.Object], _ present: PresentKeys) -> [Finding] {
-    let coming = Set(missing.map(\.key.key))
-    var lacking: [PresentKeys.Need: [String]] = [:]
-    for object in missing {
-      for need in object.needs(below: request.prefix)
-      where !present.needed.contains(need.key) && !coming.contains(need.key) {
-        lacking[need, default: []].append(object.key.name)
-      }
-    }
-    return lacking.sorted { $0.key.key < $1.key.key }.map { need, names in
-      Finding(
-        .error, code: "restore.needs",
-        what: "\(need.name) does not exist, or is being deleted, and is needed for \(Self.list(names))",
-        why: "without it, what is put back cannot be used, or is deleted again",
-        fix: "create it, or bring it back too with --only \(need.name); if it is being deleted, wait until it is gone")
-    }
-  }
-
-  private var leftOut: [Finding] {
-    guard !request.isDone else { return [] }
-    return SelectedObjects.Reason.allCases.compactMap { reason in
-      guard let names = request.leftOut[reason], !names.isEmpty else { return nil }
-      return Finding(
-        // Nothing else was asked for.
-        request.objects.isEmpty ? .error : .note, code: "restore.left-out",
-        what: "not brought back: \(Self.list(names))", why: reason.why, fix: reason.fix)
-    }
-  }
-
-  /// Only the kube-apiserver can tell whether it still has the key. If it cannot decrypt one object, listing others of that kind
-  /// fails as well (kubernetes/enhancements, KEP-3926).
-  private func encrypted(_ missing: [SelectedObjects.Object]) -> [Finding] {
-    let keys = Set(missing.compactMap(\.encryption)).sorted()
-    guard !keys.isEmpty else { return [] }
-    return [
-      Finding(
-        .warning, code: "restore.encrypted", what: "some objects are encrypted with \(keys.joined(separator: ", "))",
-        why: "if the kube-apiserver no longer has that key, it cannot read them, nor list others of their kind",
-        fix: "check that the key is still in the file that --encryption-provider-config names")
-    ]
-  }
-
-  /// The first names of a list, and how many follow.
-  private static func list(_ names: [String]) -> String {
-    let rest = names.count - 10
-    return names.prefix(10).joined(separator: ", ") + (rest > 0 ? " and \(rest) more" : "")
-  }
-}
-
-extension SelectedObjects.Reason {
-  fileprivate var why: String {
-    switch self {
-    case .ofCluster: "Kubernetes makes such objects itself, and these say how things were"
-    case .beingDeleted: "they were being deleted when the snapshot was taken, and would be deleted again"
-    case .owned: "other objects own them: their controllers make them again where they are needed"
-    case .notText: "their keys are not text, so Kubernetes did not write them"
-    }
-  }
-
-  fileprivate var fix: String {
-    switch self {
-    case .ofCluster, .notText: ""
-    case .beingDeleted: "if you need them, use an earlier snapshot"
-    case .owned: "to bring one back all the same, give its own name: --only KIND/NAMESPACE/NAME"
-    }
   }
 }

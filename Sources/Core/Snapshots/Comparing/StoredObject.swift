@@ -10,6 +10,25 @@ package struct StoredObject: Sendable, Codable, Hashable {
 
   package var group: Group
   package var name: String
+
+  /// `shop/prices`, or `node-1` if the kind has no namespaces.
+  var path: String { (group.namespace.map { $0 + "/" } ?? "") + name }
+}
+
+extension StoredObject {
+  /// The kind of namespaces themselves.
+  static let namespaces = "namespaces"
+  /// The kind of definitions of custom resources.
+  static let definitions = "customresourcedefinitions.apiextensions.k8s.io"
+
+  init(_ kind: String, _ namespace: String?, _ name: String) {
+    self.init(group: Group(kind: kind, namespace: namespace), name: name)
+  }
+
+  /// Whether its kind needs a definition. Definitions themselves, and APIService objects, are stored as such kinds are.
+  var isCustom: Bool {
+    group.kind.contains(".") && group.kind != Self.definitions && !group.kind.hasSuffix(".apiregistration.k8s.io")
+  }
 }
 
 /// The keys under which a kube-apiserver stores objects: `PREFIX/RESOURCE/NAMESPACE/NAME`, without the namespace if the kind has
@@ -61,21 +80,28 @@ package struct ObjectKeys: Sendable {
     default: return nil
     }
   }
+
+  /// The key that an object has.
+  func key(of object: StoredObject) -> String {
+    let kind = object.group.kind
+    let folder = kind.split(separator: ".", maxSplits: 1).reversed().joined(separator: "/")
+    return "\(beginning)\(Self.resources.first { $0.value == kind }?.key ?? folder)/\(object.path)"
+  }
 }
 
 /// Which objects are wanted.
 package struct ObjectFilter: Sendable {
   private let namespaces: Set<String>
-  private let kinds: Set<String>
+  private let kinds: [KindName]
 
   /// Makes a filter. An empty list lets everything through.
   ///
   /// - Parameters:
   ///   - namespaces: Objects without a namespace are in none of them.
-  ///   - kinds: Resources or kinds: `deployments`, `Deployment`, `certificates.cert-manager.io`.
+  ///   - kinds: As kubectl takes them: `deployments`, `Deployment`, `deploy`, `certificates.cert-manager.io`.
   package init(namespaces: [String], kinds: [String]) {
     self.namespaces = Set(namespaces)
-    self.kinds = Set(kinds.flatMap(Self.spellings))
+    self.kinds = kinds.map { KindName($0) }
   }
 
   /// Whether it lets everything through, also keys that are not those of objects.
@@ -84,21 +110,6 @@ package struct ObjectFilter: Sendable {
   /// Whether it lets an object through.
   package func accepts(_ object: StoredObject) -> Bool {
     if !namespaces.isEmpty, !(object.group.namespace.map(namespaces.contains) ?? false) { return false }
-    return kinds.isEmpty || kinds.contains(object.group.kind)
-      || kinds.contains(String(object.group.kind.prefix { $0 != "." }))
-  }
-
-  /// A word as it was given, and as the plural that Kubernetes guesses for a kind's name (kubernetes
-  /// `apimachinery/pkg/api/meta/restmapper.go`, `UnsafeGuessKindToResource`).
-  private static func spellings(of word: String) -> [String] {
-    let word = word.lowercased()
-    let resource = String(word.prefix { $0 != "." })
-    let plural =
-      switch resource.last {
-      case "s"?: resource + "es"
-      case "y"?: String(resource.dropLast()) + "ies"
-      default: resource + "s"
-      }
-    return [word, plural + String(word.dropFirst(resource.count))]
+    return kinds.isEmpty || kinds.contains { $0.means(object.group.kind) }
   }
 }
