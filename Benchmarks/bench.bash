@@ -9,6 +9,8 @@ LAB=$REPOSITORY/Tests/Lab
 
 # A lab of its own beside the tests'.
 export QUORATE_LAB_NAME=${QUORATE_LAB_NAME:-bench} QUORATE_LAB_NET=${QUORATE_LAB_NET:-10.78.0}
+# The release that the figures and limits in docs/benchmarks.md are for.
+export QUORATE_LAB_KUBERNETES=${QUORATE_LAB_KUBERNETES:-1.20.2}
 
 die() {
   echo "bench: $*" >&2
@@ -173,7 +175,7 @@ apiVersion: quorate/v1
 kind: EtcdCluster
 metadata: {name: bench}
 spec:
-  kubernetesVersion: v1.20.2
+  kubernetesVersion: v$QUORATE_LAB_KUBERNETES
   hosts:
     - {name: infra0, address: $QUORATE_LAB_NET.11}
     - {name: infra1, address: $QUORATE_LAB_NET.12}

@@ -20,6 +20,8 @@ BASE=$CACHE/cache/base-$SUITE NEWER_BASE=$CACHE/cache/base-$NEWER
 # conda-forge's.
 OLDEST=1.20.2 USUAL=1.33.4 NEWEST=1.34.3
 
+can_have_usual() { [ -e "$CACHE/cache/control-plane-$USUAL" ] || command -v micromamba >/dev/null; }
+
 # use_kubernetes VERSION: sets KUBERNETES, and PROGRAMS, the folder with its kubeadm and kubelet. With QUORATE_LAB_LEAN,
 # and unless complete ones exist already, the oldest are compiled without cloud providers and docker. That takes three
 # quarters of the time, and the kubelet starts some seconds faster than a real one.
@@ -55,7 +57,13 @@ die() {
 # Folders in it are deleted with everything in them, so it must belong to the lab alone.
 [[ $CACHE =~ ^/[^/]+/[^/]+ ]] || die "QUORATE_LAB_CACHE must be a folder for the lab alone, not '$CACHE'"
 [ "$EUID" = 0 ] || die "needs root: network namespaces, mounts and cgroups are made"
-use_kubernetes "${QUORATE_LAB_KUBERNETES:-$OLDEST}"
+if [ -n "${QUORATE_LAB_KUBERNETES:-}" ]; then
+  use_kubernetes "$QUORATE_LAB_KUBERNETES"
+elif can_have_usual; then
+  use_kubernetes "$USUAL"
+else
+  use_kubernetes "$OLDEST"
+fi
 
 # stopwatch: sets $started; elapsed: prints the seconds since, like 3.14
 stopwatch() { started=${EPOCHREALTIME/[.,]/}; }

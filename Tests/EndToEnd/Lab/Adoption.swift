@@ -59,7 +59,8 @@ extension OnTheLab {
       #expect(adopt.status == 0, "\(adopt.everything)")
       let text = try someone.read("cluster.yaml")
       for line in [
-        "kubernetesVersion: v1.20.2", "- {name: infra0, address: \(Lab.hosts[0].address)", "token: etcd-cluster",
+        "kubernetesVersion: \(Lab.kubernetes)", "- {name: infra0, address: \(Lab.hosts[0].address)",
+        "token: etcd-cluster",
         "keyAlgorithm: RSA-2048", "serviceManager: {plugin: systemd-kubelet}",
       ] {
         #expect(text.contains(line), "\(line)\n\(text)")
@@ -70,15 +71,18 @@ extension OnTheLab {
 
       let plan = try await someone.quorate("plan", "--detailed-exit-code")
       #expect(plan.status == 2, "\(plan.everything)")
-      for fault in [
-        "common name is host0, not infra1; SAN lacks infra1; SAN has host0, \(Lab.hosts[0].address), which are not wanted",
+      var faults = [
         "--initial-cluster-state is new, not existing", "--initial-cluster-token is missing",
-        "20-etcd-service-manager.conf  content differs", "Plan: 12 to add, 18 to change, 6 certificates to issue",
-      ] {
-        #expect(plan.output.contains(fault), "\(fault)\n\(plan.output)")
+        "20-etcd-service-manager.conf  content differs",
+      ]
+      if Lab.isOldest {
+        faults += [
+          "common name is host0, not infra1; SAN lacks infra1; SAN has host0, \(Lab.hosts[0].address), which are not wanted",
+          "Plan: 12 to add, 18 to change, 6 certificates to issue",
+          "the kubelet answers anyone who connects on 127.0.0.1:10250 and 127.0.0.1:10255",
+        ]
       }
-      #expect(
-        plan.errorOutput.contains("the kubelet answers anyone who connects on 127.0.0.1:10250 and 127.0.0.1:10255"))
+      for fault in faults { #expect(plan.everything.contains(fault), "\(fault)\n\(plan.everything)") }
       let traffic = try await writing(
         someone, "/etc/kubernetes/pki/etcd/ca.crt", "/etc/kubernetes/pki/etcd/healthcheck-client")
       let apply = try await someone.quorate("apply", "--yes")

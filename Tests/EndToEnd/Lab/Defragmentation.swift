@@ -12,9 +12,8 @@ extension OnTheLab {
       return (lines[0], lines[1], lines[2])
     }
 
-    @Test(.long) func `A kubelet that would kill etcd is stopped during defragmentation, and runs again afterwards`()
-      async throws
-    {
+    @Test(.long, .needsOldest)
+    func `A kubelet that would kill etcd is stopped during defragmentation, and runs again afterwards`() async throws {
       let someone = try await Lab.founded(altering: true)
       // With kubeadm 1.20's probe, every member fails while this alarm is active, however small its database is.
       try await Lab.raiseAlarm(1)

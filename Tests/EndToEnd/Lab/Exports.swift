@@ -70,13 +70,15 @@ extension OnTheLab {
 
     /// The output of the node's kubeadm from its preflight checks for a control plane.
     private func preflight(_ node: LabHost, _ external: String) async throws -> String {
+      // Each attempt to pull an image would take seconds.
+      let registration = Lab.isOldest ? "criSocket: /run/containerd/containerd.sock" : "imagePullPolicy: Never"
       let configuration =
         external + """
-          kubernetesVersion: v1.20.2
+          kubernetesVersion: \(Lab.kubernetes)
           ---
-          apiVersion: kubeadm.k8s.io/v1beta2
+          apiVersion: \(Lab.kubeadmAPI)
           kind: InitConfiguration
-          nodeRegistration: {criSocket: /run/containerd/containerd.sock}
+          nodeRegistration: {\(registration)}
           localAPIEndpoint: {advertiseAddress: \(node.address)}
 
           """
@@ -94,7 +96,7 @@ extension OnTheLab {
   @Suite struct Images {
     @Test(.long) func `Images that a host lacks are listed, loaded, and found there afterwards`() async throws {
       let someone = try await Lab.blank()
-      let images = ["k8s.gcr.io/etcd:3.4.13-0", "k8s.gcr.io/pause:3.2"]
+      let images = ["\(Lab.registry)/etcd:\(Lab.isOldest ? "3.4.13" : "3.5.21")-0", Lab.pauseImage]
       let present = try await someone.quorate("images", "--detailed-exit-code")
       #expect(present.status == 0, "\(present.everything)")
       for image in images { #expect(present.output.contains(image), "\(present.everything)") }

@@ -32,7 +32,7 @@ extension OnTheLab {
       try await Registry.serving(someone) {
         try await Mirror.serving {
           let make = try await someone.start(
-            ["bundle", "make", "site.quorate", "--kubernetes-version", "v1.20.2", "--mirror", Mirror.url] + etcd
+            ["bundle", "make", "site.quorate", "--kubernetes-version", Lab.kubernetes, "--mirror", Mirror.url] + etcd
           ).ended()
           try #require(make.status == 0, "\(make.everything)")
         }
@@ -168,7 +168,7 @@ extension OnTheLab {
       try await Registry.serving(someone) {
         try await Mirror.serving {
           let make = try await someone.quorate(
-            "bundle", "make", "site.quorate", "--kubernetes-version", "v1.20.2", "--mirror", Mirror.url,
+            "bundle", "make", "site.quorate", "--kubernetes-version", Lab.kubernetes, "--mirror", Mirror.url,
             "--etcd-version", try Mirror.etcdVersion())
           try #require(make.status == 0, "\(make.everything)")
         }

@@ -28,7 +28,7 @@ extension OnTheLab.Installing {
     try await expectReset(by: someone, to: before)
   }
 
-  @Test(.long, .needsRecentMirror)
+  @Test(.long, .needsOldest, .needsRecentMirror)
   func `A site without a network is installed and upgraded as its page says`() async throws {
     let someone = try await Lab.blank()
     try await Registry.serving(someone) {
@@ -36,7 +36,7 @@ extension OnTheLab.Installing {
         try await someone.follow(
           .operation("without-a-network", 0), replacing: ["v1.33.4": "v1.20.2 --mirror \(Mirror.url)"])
       }
-      try await Mirror.serving(try await Mirror.recentForBundles(in: someone.folder)) {
+      try await Mirror.serving(Mirror.recent) {
         try await someone.follow(
           .operation("without-a-network", 0), replacing: ["site.quorate": "new.quorate --mirror \(Mirror.url)"])
       }

@@ -21,7 +21,7 @@ extension OnTheLab.Installing {
     for host in Lab.hosts { try await host.shell("! command -v kubelet && ! command -v containerd && ! pidof etcd") }
   }
 
-  @Test(.long, .needsRecentMirror)
+  @Test(.long, .needsOldest, .needsRecentMirror)
   func `An upgrade replaces kubelet, containerd and etcd together, also after it has failed and was killed`()
     async throws
   {

@@ -7,7 +7,7 @@ enum Mirror {
   static let folder = Lab.folder + "/mirror"
 
   /// Another one, with kubelet 1.33.4 and containerd 2. Only `make test-all` makes it.
-  static let recent = Lab.cache + "/cache/recent"
+  static let recent = Lab.cache + "/cache/containerd-2"
 
   /// Its URL. Nothing answers there unless ``serving(_:while:)`` runs.
   static let url = "http://\(Lab.operatorAddress):\(port)"
@@ -48,13 +48,14 @@ enum Mirror {
     for host in Lab.hosts { try await host.shell("echo 'deb [trusted=yes] \(url)/debian ./' >/etc/apt/sources.list") }
   }
 
-  /// The version of etcd that it has. A configuration for members without a kubelet must name it. (The other release
-  /// there, 3.4.13, has the same programs.)
+  /// The version of etcd that it has. A configuration for members without a kubelet must name it. (3.4.13 and 3.5.21
+  /// are there for bundles, and have the programs of other releases.)
   static func etcdVersion() throws -> String { try etcdVersions().present }
 
   /// The version of the hosts' etcd, and that of the next minor version, for upgrades.
   static func etcdVersions() throws -> (present: String, next: String) {
-    let releases = try FileManager.default.contentsOfDirectory(atPath: "\(folder)/\(etcdReleases)").sorted()
+    let releases = try FileManager.default.contentsOfDirectory(atPath: "\(folder)/\(etcdReleases)")
+      .filter { $0 != "v3.5.21" }.sorted()
     guard releases.count > 1 else { throw Lab.Failure(description: "the mirror has too few releases of etcd") }
     return (String(releases[releases.count - 2].dropFirst()), String(releases[releases.count - 1].dropFirst()))
   }
@@ -76,22 +77,6 @@ enum Mirror {
       sha256sum "$name.tar.gz" >SHA256SUMS
       """
     _ = try await Lab.run(["sh", "-euc", text, "sh", "\(copy)/\(etcdReleases)/v\(version)", version])
-    return copy
-  }
-
-  /// A copy of ``recent`` that has the etcd of Kubernetes 1.33.4 too, as a bundle needs it. Like the registry's image of
-  /// that name, it is the lab's newer etcd.
-  static func recentForBundles(in folder: URL) async throws -> String {
-    let copy = folder.appending(path: "recent").path
-    _ = try await Lab.run(["cp", "--recursive", "--symbolic-link", recent, copy])
-    let text = """
-      mkdir "$1" && cd "$1"
-      name=etcd-v3.5.21-linux-amd64
-      cp --recursive "$2" "$name"
-      tar --create --use-compress-program='gzip -1' --file="$name.tar.gz" "$name"
-      sha256sum "$name.tar.gz" >SHA256SUMS
-      """
-    _ = try await Lab.run(["sh", "-euc", text, "sh", "\(copy)/\(etcdReleases)/v3.5.21", Lab.cache + "/newer-etcd"])
     return copy
   }
 

@@ -5,7 +5,9 @@ extension OnTheLab {
   /// Hosts whose own kubeadm writes the manifest, determines the version, or has already made certificates.
   @Suite struct OwnKubeadm {
     private static let kubeadm = ClusterFile.lab(plugins: PluginChoices("ssh", "systemd-kubelet", "kubeadm")).text
-    private static let versionLine = "  kubernetesVersion: v1.20.2\n"
+    private static let versionLine = "  kubernetesVersion: \(Lab.kubernetes)\n"
+    /// Another patch release than the hosts'.
+    private static let other = String(Lab.kubernetes.dropLast()) + "9"
 
     @Test(.long) func `kubeadm writes what static-pod writes: after changing one line, there is nothing to do`()
       async throws
@@ -38,13 +40,14 @@ extension OnTheLab {
         ClusterFile.lab().text.replacing(Self.versionLine, with: ""), to: "cluster.yaml")
       let plan = try await someone.quorate("plan")
       #expect(plan.status == 0, "\(plan.everything)")
-      #expect(plan.output.contains("Kubernetes v1.20.2, according to kubeadm on the hosts"))
+      #expect(plan.output.contains("Kubernetes \(Lab.kubernetes), according to kubeadm on the hosts"))
       try await Lab.hosts[1].shell(
-        "printf '#!/bin/sh\\necho v1.20.4\\n' > /usr/local/bin/kubeadm; chmod 755 /usr/local/bin/kubeadm")
+        "printf '#!/bin/sh\\necho \(Self.other)\\n' > /usr/local/bin/kubeadm; chmod 755 /usr/local/bin/kubeadm")
       let refused = try await someone.quorate("plan")
       #expect(refused.status == 1, "\(refused.everything)")
       #expect(
-        refused.errorOutput.contains("different versions of kubeadm: infra0 v1.20.2, infra1 v1.20.4, infra2 v1.20.2"),
+        refused.errorOutput.contains(
+          "different versions of kubeadm: infra0 \(Lab.kubernetes), infra1 \(Self.other), infra2 \(Lab.kubernetes)"),
         "\(refused.everything)")
       // Commands that only look need no version.
       let health = try await someone.quorate("health")
@@ -55,11 +58,13 @@ extension OnTheLab {
       try someone.write(Self.kubeadm, to: "cluster.yaml")
       let unfit = try await someone.quorate("plan")
       #expect(unfit.status == 1)
-      #expect(unfit.errorOutput.contains("infra1: the host's kubeadm is v1.20.4, but the configuration says v1.20.2"))
+      #expect(
+        unfit.errorOutput.contains(
+          "infra1: the host's kubeadm is \(Self.other), but the configuration says \(Lab.kubernetes)"))
       #expect(
         unfit.errorOutput.contains("infra2: the host has no kubeadm, or it does not report its version"),
         "\(unfit.everything)")
-      #expect(unfit.errorOutput.contains("install kubeadm v1.20.2 on the host"))
+      #expect(unfit.errorOutput.contains("install kubeadm \(Lab.kubernetes) on the host"))
     }
 
     @Test(.long) func `Certificates that kubeadm made are kept if they are right, and replaced if not`() async throws {
@@ -68,14 +73,14 @@ extension OnTheLab {
       try await first.shell(
         """
         cat > /root/kubeadmcfg.yaml <<END
-        apiVersion: kubeadm.k8s.io/v1beta2
+        apiVersion: \(Lab.kubeadmAPI)
         kind: InitConfiguration
         nodeRegistration: {name: \(first.member)}
         localAPIEndpoint: {advertiseAddress: \(first.address)}
         ---
-        apiVersion: kubeadm.k8s.io/v1beta2
+        apiVersion: \(Lab.kubeadmAPI)
         kind: ClusterConfiguration
-        kubernetesVersion: v1.20.2
+        kubernetesVersion: \(Lab.kubernetes)
         etcd: {local: {serverCertSANs: [\(first.address)], peerCertSANs: [\(first.address)]}}
         END
         for phase in etcd-ca etcd-server etcd-peer etcd-healthcheck-client apiserver-etcd-client; do
