@@ -40,6 +40,9 @@ struct ClusterFile: Sendable {
     let own =
       plugins.transport == "openssh"
       ? "configFile: none, options: [UserKnownHostsFile=\(known)]" : "agent: false, knownHosts: \(known)"
+    // The lab does not have the etcd 3.6 that Kubernetes 1.34 takes.
+    let needsVersion = Lab.kubernetes.hasPrefix("v1.34.") && !settings.contains { $0.hasPrefix("etcd:") }
+    let settings = settings + (needsVersion ? ["etcd: {version: 3.5.16}"] : [])
     return ClusterFile(
       kubernetes: Lab.kubernetes,
       hosts: zip(Lab.hosts, addresses ?? Lab.hosts.map(\.address)).map { "{name: \($0.member), address: \"\($1)\"}" },
