@@ -171,6 +171,8 @@ remove() {
       printf 'the package %s stays, other packages need it\n' "$name"
       continue
     fi
+    # Not every package stops it, and a recent kubelet keeps running without a configuration, open to everybody.
+    [ "$name" != kubelet ] || systemctl -q stop kubelet.service </dev/null 2>/dev/null
     case $tool in
     apt) said=$(apt remove "$name" 2>&1) ;;
     dnf) said=$(rpm -e "$name" 2>&1) ;;

@@ -18,7 +18,9 @@ extension OnTheLab.Installing {
     try await expectHealth(someone)
     let reset = try await someone.quorate("reset", "--delete-data", "prod", "--yes")
     #expect(reset.status == 0, "\(reset.everything)")
-    for host in Lab.hosts { try await host.shell("! command -v kubelet && ! command -v containerd && ! pidof etcd") }
+    for host in Lab.hosts {
+      try await host.shell("! command -v kubelet && ! command -v containerd && ! pidof etcd kubelet")
+    }
   }
 
   @Test(.long, .needsOldest, .needsRecentMirror)
