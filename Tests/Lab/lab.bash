@@ -303,7 +303,7 @@ unwire() {
   ip -n "$SWITCH" link set operator master bridge
 }
 
-networks() { ip netns list | awk '{ print $1 }' | grep -xE "$NAME-(operator|switch|host[0-9]+|cp[0-9])" || true; }
+networks() { ip netns list 2>/dev/null | awk '{ print $1 }' | grep -xE "$NAME-(operator|switch|host[0-9]+|cp[0-9])" || true; }
 
 network_remove() {
   local namespace
