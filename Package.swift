@@ -146,7 +146,7 @@ let package = Package(
     module("EtcdAPI", needs: ["QuorateContracts"]),
     module(
       "Core", needs: ["QuorateContracts", "QuorateKubeadm", "QuorateEtcdAPI"],
-      resources: [.embedInCode("Host/program.sh"), .embedInCode("Host/restore.sh")]),
+      resources: ["Host/program.sh", "Host/restore.sh", "ControlPlane/control-plane.sh"].map { .embedInCode($0) }),
     // What hosts lack: which programs belong together, where they come from, and the file that brings them to sites without a
     // network.
     module(

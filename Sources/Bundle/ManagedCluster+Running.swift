@@ -92,7 +92,7 @@ extension ManagedCluster {
           let plan = try await run.plan(request, selection, from: survey)
           guard !plan.isRefused else { throw ClusterProblem(state, plan.findings) }
           guard !plan.isEmpty else {
-            let health = try await run.judge(plan, state == .unchanged ? .unchanged : .unhealthy)
+            let health = try await run.judge(plan, of: request, state == .unchanged ? .unchanged : .unhealthy)
             return ClusterChange(plan: plan, report: nil, health: health)
           }
           guard await approve(plan) else {
@@ -107,7 +107,7 @@ extension ManagedCluster {
             survey = try await run.run.survey()
             continue
           }
-          let health = try await run.judge(plan, .unhealthy)
+          let health = try await run.judge(plan, of: request, .unhealthy)
           return ClusterChange(plan: plan, report: try await run.execute(plan, after: done), health: health)
         }
       } catch let error as CancellationError {

@@ -76,13 +76,16 @@ struct ManagedRun {
   /// Looks at the members, and waits a little for those that are only starting or electing a leader.
   ///
   /// - Parameter state: The state that things are in.
-  /// - Throws: ``ClusterProblem`` if the plan is to end with a healthy cluster, and it is not.
-  func judge(_ plan: Plan, _ state: ClusterProblem.State) async throws -> ClusterHealth {
+  /// - Throws: ``ClusterProblem`` if the plan is to end with a healthy cluster, and it or the control plane on top is not.
+  func judge(_ plan: Plan, of request: PlanRequest, _ state: ClusterProblem.State) async throws -> ClusterHealth {
     guard plan.looksAtHealth else { return await run.health(in: try await run.survey()).health }
     // After changes, the members' data is compared too.
     let survey = try await run.survey(comparingHashes: state == .unhealthy)
     let health = await run.health(in: survey, patience: .seconds(60)).health
     guard health.isHealthy else { throw ClusterProblem(state, health.findings) }
+    let plane = try await run.controlPlane(in: survey, patience: .seconds(plan.isEmpty ? 5 : 90))
+    let findings = plane.verdict(after: plan, of: request) + ClusterProblem(state, plane.relevantFailures).findings
+    guard findings.isEmpty else { throw ClusterProblem(state, findings) }
     return health
   }
 

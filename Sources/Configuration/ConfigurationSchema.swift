@@ -91,8 +91,9 @@ public struct ConfigurationSchema: Sendable {
         "Which hosts hold the kube-apiserver's client certificate and key."),
       SchemaKey(
         "controlPlane", .list(of: .object(node)), example: "[{name: cp0, address: 10.0.0.21}]",
-        "The control-plane nodes whose kube-apiserver uses this cluster. Their client certificates are checked, renewed and "
-          + "rotated with the cluster's, and a restore stops and starts their control plane."),
+        "The control-plane nodes whose kube-apiserver uses this cluster. Their certificates and endpoints are kept in step "
+          + "with the cluster, and a restore stops and starts their control plane. `quorate export certs --to-hosts` adds nodes."
+      ),
       SchemaKey(
         "transport", .plugin(.transport), default: "{plugin: \(DefaultPlugin.transport)}", "How a host is reached."),
       SchemaKey(

@@ -21,7 +21,7 @@ import Testing
       reporter.lines(for: .hostFinished(stage, host: host, steps: 1, seconds: 1)).joined()
     }
     #expect(line("infra0", .restoring).contains("restored, healthy (1 step)"))
-    #expect(line("cp0", .restoring).contains("cp0        control plane is starting again (1 step)"))
+    #expect(line("cp0", .stopping).contains("cp0        control plane is stopping (1 step)"))
     #expect(!line("cp0", .undoing).contains("as before") && !line("cp0", .trustBoth).contains("healthy"))
   }
 }

@@ -299,7 +299,7 @@ import Testing
     input.readers = [node()]
     input.otherHosts = [node().node]
     let plan = Planner(input).restore(request())
-    #expect(plan.steps(for: "cp0").map(\.stage.id) == [.stopping, .restoring])
+    #expect(plan.steps(for: "cp0").map(\.stage.id) == [.stopping, .controlPlane])
     #expect(
       plan.steps(for: "cp0").map { $0.steps.map(\.summary) } == [
         ["run `stop the control plane`"], ["run `start the control plane`"],

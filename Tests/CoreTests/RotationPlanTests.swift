@@ -92,8 +92,8 @@ import Testing
 
   @Test func `A kube-apiserver that has not restarted since its CA file was written is restarted by the next run`() {
     let mark = ControlPlaneNode.restartMark(layout)
-    let restart = "restart the kube-apiserver, if it is a static pod"
-    #expect(CoreProbes.probes(forNode: node).map(\.key).contains(mark))
+    let restart = "restart the kube-apiserver and wait until it is ready"
+    #expect(ControlPlaneNode.fileProbes(layout).map(\.key).contains(mark))
     var begun = input(trusted: ["old", "old", "old"], onNode: "old")
     begun.nodes[0].observed.answers.byKey[ControlPlaneNode.manifest(layout)] = file("kind: Pod")
     let ca = "write \(layout.authorityCertificate)"
@@ -122,7 +122,7 @@ import Testing
 
   @Test func `A control-plane node's key waits there for its certificate`() throws {
     let paths = [layout.pendingKey(.apiserverEtcdClient), layout.pendingRequest(.apiserverEtcdClient)]
-    let probed = CoreProbes.probes(forNode: node).map(\.key)
+    let probed = ControlPlaneNode.fileProbes(layout).map(\.key)
     #expect(paths.allSatisfy(probed.contains))
     var due = input(trusted: ["ca", "ca", "ca"], onNode: "ca")
     for plan in [Planner(due).renew(RenewalRequest()), Planner(due).rotate(RotationRequest())] {
@@ -257,7 +257,7 @@ import Testing
   }
 }
 
-/// Reads CA files that contain only names. The CA called `expired` has expired.
+/// Reads CA files that contain only names. The CA called `expired` has expired, and `client-of-NAME` is issued by `NAME`.
 struct AuthoritiesByName: CertificateToolkit {
   private var none: PluginError { PluginError(plugin: "none", why: "nobody asks this here") }
 
@@ -276,7 +276,9 @@ struct AuthoritiesByName: CertificateToolkit {
       keyAlgorithm: .ecdsaP256, publicKeyFingerprint: name, fingerprint: name, signatureAlgorithm: "none")
   }
 
-  func isIssued(_ certificate: [UInt8], by authority: [UInt8]) -> Bool { false }
+  func isIssued(_ certificate: [UInt8], by authority: [UInt8]) -> Bool {
+    certificate == Array("client-of-".utf8) + authority
+  }
   func isRequest(_ csr: [UInt8], for profile: CertificateProfile, madeWith key: SecretBytes) -> Bool { false }
   func makeKeys(for profiles: [CertificateProfile]) async throws(PluginError) -> [KeyAndRequest] { throw none }
   func publicKeyFingerprint(ofKey key: SecretBytes) throws(PluginError) -> String { throw none }

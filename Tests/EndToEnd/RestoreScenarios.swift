@@ -98,7 +98,7 @@ import Testing
       #expect(restored.status == 0, "\(restored.everything)")
       #expect(restored.errorOutput.contains("no snapshot is taken first"), "\(restored.everything)")
       #expect(restored.output.contains("started: kube-scheduler"), "\(restored.everything)")
-      #expect(restored.output.contains("cp0        control plane is starting again"), "\(restored.everything)")
+      #expect(restored.output.contains("cp0        in step"), "\(restored.everything)")
       #expect(try FileManager.default.contentsOfDirectory(atPath: manifests.path) == ["kube-scheduler.yaml"])
       try await expectRestored(laptop)
     }

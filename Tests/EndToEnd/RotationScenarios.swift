@@ -1,4 +1,5 @@
 import Foundation
+import QuorateTesting
 import Testing
 
 /// `quorate certs rotate-ca` for members on this machine, while clients write.
@@ -126,20 +127,34 @@ import Testing
       let renew = try await someone.quorate("certs", "renew", "--yes")
       #expect(renew.status == 0 && renew.output.contains("1 certificate issued."), "\(renew.everything)")
       #expect(try await someone.quorate("certs", "check").status == 0)
-      // Behaves like a kubelet with a static pod: the program runs as long as the manifest exists.
+      // Behaves like a kubelet with a static pod: the program is started again when it ends. It answers that it is ready.
       let manifests = someone.folder.appending(path: "cp0/etc/kubernetes/manifests")
       try FileManager.default.createDirectory(at: manifests, withIntermediateDirectories: true)
       try someone.write("kind: Pod\n", to: "cp0/etc/kubernetes/manifests/kube-apiserver.yaml")
+      let port = LoopbackPorts.free(1)[0]
+      try someone.write(
+        """
+        import http.server as h, ssl
+        class Ready(h.BaseHTTPRequestHandler):
+            def do_GET(self): self.send_response(200); self.send_header("Content-Length", 0); self.end_headers()
+        server, context = h.HTTPServer(("127.0.0.1", \(port)), Ready), ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        context.load_cert_chain("server.pem")
+        server.socket = context.wrap_socket(server.socket, server_side=True)
+        print("started", flush=True)
+        server.serve_forever()
+        """, to: "server.py")
       try someone.write(
         #"""
-        cp "$(command -v sleep)" kube-apiserver; : >starts
+        ln -s "$(python3 -c 'import sys; print(sys.executable)')" kube-apiserver; : >starts
+        openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=server -keyout server.pem -out server.pem 2>/dev/null
         while [ ! -e end ]; do
-          if [ -e cp0/etc/kubernetes/manifests/kube-apiserver.yaml ]; then
-            [ -n "$p" ] || { ./kube-apiserver 600 & p=$!; echo "$p" >>starts; echo started; }
-          elif [ -n "$p" ]; then kill "$p"; wait "$p"; p=; fi
+          if ! kill -0 "$p" 2>/dev/null; then
+            ./kube-apiserver server.py --secure-port=\#(port) "--etcd-cafile=$PWD/cp0/etc/kubernetes/pki/etcd/ca.crt" &
+            p=$!; echo "$p" >>starts
+          fi
           sleep 0.1
         done
-        [ -z "$p" ] || kill "$p"
+        kill "$p"
         """#, to: "kubelet")
       let kubelet = try Program(
         ["bash", "kubelet"], in: someone.folder, environment: ["PATH": "/usr/local/bin:/usr/bin:/bin"])

@@ -76,10 +76,14 @@ struct AdoptCommand: AsyncParsableCommand {
     guard let text = outcome?.text, !(outcome?.findings.contains { $0.severity == .error } ?? true) else {
       throw ExitStatus.failed.code
     }
-    try write(text, hosts: outcome?.hostCount ?? 0, console, problems)
+    let next =
+      found.findings.contains { $0.subject == .stacked }
+      ? "status\(plugins.arguments(file: file)) shows how the cluster is"
+      : "plan\(plugins.arguments(file: file)) shows what is wrong with the cluster"
+    try write(text, hosts: outcome?.hostCount ?? 0, next: next, console, problems)
   }
 
-  private func write(_ text: String, hosts: Int, _ console: Console, _ problems: ProblemReport) throws {
+  private func write(_ text: String, hosts: Int, next: String, _ console: Console, _ problems: ProblemReport) throws {
     guard file != "-" else { return console.result(text) }
     do {
       try OperatorFiles().write(SecretBytes(Array(text.utf8)), to: file, mode: 0o644)
@@ -94,7 +98,7 @@ struct AdoptCommand: AsyncParsableCommand {
     }
     console.progress(
       "Wrote \(file) with \(hosts == 1 ? "1 member" : "\(hosts) members"). No host was changed. "
-        + "Next: quorate plan\(plugins.arguments(file: file)) shows what is wrong with the cluster."
+        + "Next: quorate \(next)."
     )
   }
 

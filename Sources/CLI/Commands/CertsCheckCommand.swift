@@ -82,14 +82,15 @@ struct CertsCheckCommand: AsyncParsableCommand {
     let driver = try RunDriver(spec: spec, loaded: loaded, console: console, connection: connection)
     do {
       let nodes = spec.controlPlane + named
-      let (survey, check) = try await driver.withConnections {
+      let (survey, check, plane) = try await driver.withConnections {
         let unreachable = nodes.isEmpty ? [] : await driver.run.connect(to: nodes)
         var survey = try await driver.survey(locking: false)
         survey.failures += unreachable
         return (
           survey,
           try await driver.run.checkCertificates(
-            survey, nodes: nodes, exported: exported, thresholds: thresholds(spec))
+            survey, nodes: nodes, exported: exported, thresholds: thresholds(spec)),
+          try await driver.run.controlPlane(in: survey)
         )
       }
       if let textfile { try PrometheusText.write(CertificateMetrics(check, cluster: spec.name).text, to: textfile) }
@@ -97,6 +98,7 @@ struct CertsCheckCommand: AsyncParsableCommand {
       text.show(check, of: spec)
       // Before there is a cluster, certificates are missing everywhere, and none can be renewed.
       driver.tell(survey.versionFindings + (survey.notFounded(spec).map { [$0] } ?? check.findings))
+      driver.tell([plane.unknown(besides: named)].compactMap(\.self))
       driver.tell(survey.failures, now: "nothing was changed on any host")
       text.summarize(check)
       if let status = Self.status(check, survey.failures) { throw status.code }

@@ -23,26 +23,28 @@ struct DiffCommand: AsyncParsableCommand {
     let (spec, loaded) = try configuration.load(console)
     let driver = try RunDriver(spec: spec, loaded: loaded, console: console, connection: connection)
     do {
-      let (survey, found, trouble) = try await driver.withConnections {
+      let (survey, found, plane, trouble) = try await driver.withConnections {
         let survey = try await driver.survey(locking: false)
         let found = try await driver.run.drift(survey)
         let isClean =
           found.drift.isEmpty && survey.failures.isEmpty && !found.findings.contains { $0.severity == .error }
-        return (survey, found, isClean ? await driver.trouble(survey) : nil)
+        let trouble = isClean ? await driver.trouble(survey) : nil
+        return (survey, found, try await driver.run.controlPlane(in: survey), trouble)
       }
-      for host in spec.hosts { show(found.drift.filter { $0.host == host.name }, of: host, console) }
-      driver.tell(found.findings)
-      driver.tell(survey.failures, now: "nothing was changed on any host")
+      let (drift, failures) = (found.drift + plane.drift, survey.failures + plane.relevantFailures)
+      for host in spec.hosts + spec.controlPlane { show(drift.filter { $0.host == host.name }, of: host, console) }
+      ControlPlaneText(plane: plane, console: console).show()
+      driver.tell(found.findings + plane.faults + plane.openChanges + plane.notes)
+      driver.tell(survey.failures + plane.failures, now: "nothing was changed on any host")
       let errors = found.findings.filter { $0.severity == .error }
       summarize(
-        found.drift, spec, console, isComplete: survey.failures.isEmpty && errors.isEmpty, isHealthy: trouble == nil)
-      if !survey.failures.isEmpty { throw ExitStatus(of: survey.failures.map(\.code)).code }
-      if !found.drift.isEmpty { throw ExitStatus.changesDue.code }
+        drift, spec, console, isComplete: failures.isEmpty && errors.isEmpty,
+        isHealthy: trouble == nil && plane.isHealthy)
+      if !failures.isEmpty { throw ExitStatus(of: failures.map(\.code)).code }
+      if !drift.isEmpty { throw ExitStatus.changesDue.code }
       if !errors.isEmpty { throw ExitStatus(of: errors.map(\.code)).code }
-      if let trouble {
-        driver.tell(trouble.findings, now: "nothing was changed on any host")
-        throw ExitStatus.failed.code
-      }
+      if let trouble { driver.tell(trouble.findings, now: "nothing was changed on any host") }
+      if trouble != nil || !plane.isHealthy { throw ExitStatus.failed.code }
     } catch { throw driver.fail(error, now: "nothing was changed on any host") }
   }
 
@@ -87,7 +89,8 @@ struct DiffCommand: AsyncParsableCommand {
         ).text)
       return
     }
-    let all = spec.hosts.count == 1 ? "1 host" : "\(spec.hosts.count) hosts"
+    let count = spec.hosts.count + spec.controlPlane.count
+    let all = count == 1 ? "1 host" : "\(count) hosts"
     let things = drift.count == 1 ? "1 thing differs" : "\(drift.count) things differ"
     console.result(
       drift.isEmpty

@@ -16,6 +16,9 @@ struct ExportCertsCommand: AsyncParsableCommand {
       etcd/ca.crt, apiserver-etcd-client.crt and apiserver-etcd-client.key, the key with mode 0600. To hosts they go \
       over the configured transport, straight into /etc/kubernetes/pki; the key is stored nowhere else. Files that are \
       correct stay as they are; other files are replaced only with --replace.
+
+      Nodes are added to `controlPlane` in the configuration, unless they are there. From then on Quorate renews their \
+      certificate, and tells their API servers when members change.
       """)
 
   @OptionGroup var configuration: ConfigurationOptions
@@ -29,7 +32,7 @@ struct ExportCertsCommand: AsyncParsableCommand {
     name: .long, parsing: .upToNextOption,
     help: ArgumentHelp(
       "Control-plane nodes, separated by spaces or commas: [USER@]ADDRESS[:PORT] each; an IPv6 address with a port in "
-        + "brackets."))
+        + "brackets. A node of the configuration can be given by its name."))
   var toHosts: [String] = []
 
   @Flag(name: .long, help: "Replace other files that have these names.")
@@ -50,7 +53,11 @@ struct ExportCertsCommand: AsyncParsableCommand {
     let console = outputOptions.console
     console.begin("export certs")
     let (spec, loaded) = try configuration.load(console)
-    let nodes = toHosts.separatedAtCommas.compactMap { NodeAddress($0) }.map(\.host)
+    let nodes = toHosts.separatedAtCommas.compactMap { NodeAddress($0)?.host }.map { named in
+      guard var known = spec.controlPlane.first(where: { $0.isReached(by: named.endpoint) }) else { return named }
+      known.endpoint.user = named.endpoint.user ?? known.endpoint.user
+      return known
+    }
     try check(nodes, spec, console)
     let startedAt = Environment.now()
     let journal =
@@ -61,7 +68,7 @@ struct ExportCertsCommand: AsyncParsableCommand {
     let driver = try RunDriver(
       spec: spec, loaded: loaded, console: console, connection: connection, journal: journal)
     var status: ExitCode?
-    do { status = try await driver.withConnections { try await export(driver, to: nodes) } } catch {
+    do { status = try await driver.withConnections { try await export(driver, loaded, to: nodes) } } catch {
       status = driver.fail(error, now: "nothing was changed")
     }
     journal?.record(JSONLine("exit", [("status", .integer(Int(status?.rawValue ?? 0)))]))
@@ -74,7 +81,9 @@ struct ExportCertsCommand: AsyncParsableCommand {
       problems.report(error, now: "nothing was changed")
       throw console.end(ExitStatus.usage.code)
     }
-    let own = nodes.first { node in spec.hosts.contains { $0.isReached(by: node.endpoint) } }
+    let own = nodes.first { node in
+      !spec.controlPlane.contains(node) && spec.hosts.contains { $0.isReached(by: node.endpoint) }
+    }
     if let own {
       problems.report(
         RunFailure(
@@ -82,7 +91,7 @@ struct ExportCertsCommand: AsyncParsableCommand {
           why: "quorate apply puts its files there", fix: "name the control-plane nodes"), now: "nothing was changed")
       throw console.end(ExitStatus.usage.code)
     }
-    if !nodes.isEmpty, spec.transport.plugin == "local" {
+    if nodes.contains(where: { $0.root == nil }), spec.transport.plugin == "local" {
       problems.report(
         RunFailure(
           code: "export.local", what: "the transport `local` cannot reach other hosts",
@@ -94,7 +103,9 @@ struct ExportCertsCommand: AsyncParsableCommand {
   }
 
   /// - Returns: The status to end with; nil: success.
-  private func export(_ driver: RunDriver, to nodes: [HostSpec]) async throws -> ExitCode? {
+  private func export(_ driver: RunDriver, _ loaded: LoadedConfiguration, to nodes: [HostSpec]) async throws
+    -> ExitCode?
+  {
     let first = driver.spec.hosts.prefix(1)
     let unreachable = await driver.run.connect(to: Array(first) + nodes)
     driver.tell(unreachable, now: "nothing was changed")
@@ -106,12 +117,29 @@ struct ExportCertsCommand: AsyncParsableCommand {
       let placed = try OperatorFiles().place(files, in: to, replacing: replace)
       changed += show(placed, host: nil, driver.console)
     }
+    var served: [(host: HostSpec, identity: NodeIdentity)] = []
+    var untrusting: [String] = []
     for node in nodes {
       do throws(RunFailure) {
-        changed += show(
-          try await driver.run.place(files, on: node, replacing: replace), host: node.name, driver.console)
+        let placed = try await driver.run.place(files, on: node, replacing: replace)
+        changed += show(placed, host: node.name, driver.console)
+        let identity = await driver.run.identity(of: node)
+        served.append((node, identity))
+        let authority = placed.first { $0.path == node.layout.authorityCertificate }?.change
+        if authority == .replaced || authority == .added && identity.hasAPIServer == true {
+          untrusting.append(node.name)
+        }
       } catch { failures.append(error) }
     }
+    let areKnown = NodeRecording(configuration: configuration, loaded: loaded, driver: driver).record(served)
+    driver.tell(
+      served.filter { untrusting.contains($0.host.name) }.map { node in
+        Finding(
+          .warning, code: "control-plane.not-restarted", host: node.host.name,
+          what: "the kube-apiserver must be restarted", why: "it reads the CA's certificate only when it starts",
+          fix: areKnown && node.identity.hasAPIServer == true
+            ? "quorate apply restarts the API servers, one at a time" : "if one runs there, restart it by hand")
+      })
     let done = nodes.count - failures.count
     driver.tell(
       failures, now: done == 0 ? "nothing was changed" : "the files are in place on \(done) of \(nodes.count) hosts")

@@ -6,9 +6,9 @@ struct HealthCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "health", abstract: "Asks each member whether it is healthy, and checks the cluster as a whole.",
     discussion: """
-      Exits with 0 if every member is healthy, they are one cluster with one leader, and no alarm is active. If all \
-      that is so, and the last backup is older than you allow, here or under `backups` in the configuration, it exits \
-      with 2.
+      Exits with 0 if every member is healthy, they are one cluster with one leader, no alarm is active, and the API \
+      servers on the control-plane nodes are ready and reach the members. If all that is so, and the last backup is \
+      older than you allow, here or under `backups` in the configuration, it exits with 2.
       """)
 
   @OptionGroup var configuration: ConfigurationOptions
@@ -24,10 +24,13 @@ struct HealthCommand: AsyncParsableCommand {
     do {
       let watch = try BackupWatch(backupOptions, spec: spec, loaded: loaded)
       async let looked = watch.look()
-      let (survey, look, found) = try await driver.withConnections {
+      let (survey, look, found, plane) = try await driver.withConnections {
         let survey = try await driver.survey(locking: false, comparingHashes: true)
         let aligned = await driver.run.aligningHashes(of: survey.cluster(spec))
-        return (survey, await driver.run.health(in: survey, aligned), try await driver.run.memberFindings(survey))
+        return (
+          survey, await driver.run.health(in: survey, aligned), try await driver.run.memberFindings(survey),
+          try await driver.run.controlPlane(in: survey)
+        )
       }
       let health = look.health
       let backups = await watch.text(
@@ -56,16 +59,19 @@ struct HealthCommand: AsyncParsableCommand {
       // People read faults at the end, programs the summary.
       let text = ClusterText(console: console)
       if console.format == .text { text.show(health, comparesHashes: true) }
+      ControlPlaneText(plane: plane, console: console).show()
       backups.show(console)
       let findings = survey.notFounded(spec).map { found + [$0] } ?? health.findings(after: found)
-      driver.tell(survey.besidesRestore(survey.lostData(spec) + findings, spec) + backups.findings)
-      let isHealthy = health.isHealthy && survey.lostData(spec).isEmpty
+      driver.tell(survey.besidesRestore(survey.lostData(spec) + findings, spec) + plane.findings + backups.findings)
+      driver.tell(plane.failures, now: "whether Kubernetes runs there is unknown")
+      let failures = survey.failures + plane.relevantFailures
+      let isHealthy = health.isHealthy && survey.lostData(spec).isEmpty && plane.isHealthy
       try backupOptions.write(
         HealthMetrics(
-          cluster: spec.name, isHealthy: isHealthy && survey.failures.isEmpty, health: health,
-          observation: look.observation, backups: backups))
-      if console.format == .json { text.show(health, comparesHashes: true) }
-      if !survey.failures.isEmpty { throw ExitStatus(of: survey.failures.map(\.code)).code }
+          cluster: spec.name, isHealthy: isHealthy && failures.isEmpty, health: health,
+          observation: look.observation, backups: backups, controlPlane: plane))
+      if console.format == .json { text.show(health, isControlPlaneHealthy: plane.isHealthy) }
+      if !failures.isEmpty { throw ExitStatus(of: failures.map(\.code)).code }
       if !isHealthy { throw ExitStatus.failed.code }
       if !backups.isWithinLimits { throw ExitStatus.changesDue.code }
     } catch { throw driver.fail(error, now: "nothing was changed on any host") }
@@ -76,14 +82,14 @@ struct HealthCommand: AsyncParsableCommand {
 struct ClusterText {
   let console: Console
 
-  func show(_ health: ClusterHealth, comparesHashes: Bool = false) {
+  func show(_ health: ClusterHealth, comparesHashes: Bool = false, isControlPlaneHealthy: Bool = true) {
     let leader = health.members.first { $0.id == health.leaderID }?.label
     guard console.format == .text else {
       console.result(
         JSONLine(
           "summary",
           [
-            ("healthy", .boolean(health.isHealthy)), ("quorum", .boolean(health.hasQuorum)),
+            ("healthy", .boolean(health.isHealthy && isControlPlaneHealthy)), ("quorum", .boolean(health.hasQuorum)),
             ("voters", .integer(health.voters)), ("healthyVoters", .integer(health.healthyVoters)),
             ("needed", .integer(health.quorum)), ("margin", .integer(health.margin)), ("leader", .optional(leader)),
             ("clusterIds", .strings(health.clusterIDs.map { "\($0)" })),

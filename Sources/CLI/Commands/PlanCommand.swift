@@ -46,10 +46,16 @@ struct PlanCommand: AsyncParsableCommand {
       spec: spec, loaded: loaded, console: console, connection: connection, acceptsDowntime: acceptDowntime,
       for: .bootstrap)
     do {
-      let plan = try await driver.withConnections {
-        let survey = try await driver.survey(locking: false)
-        return await driver.judged(try await driver.plan(.bootstrap, selection, survey: survey), survey)
+      let (made, plane) = try await driver.withConnections {
+        let survey = try await driver.run.lookingAtControlPlane(try await driver.survey(locking: false))
+        let plan = await driver.judged(try await driver.plan(.bootstrap, selection, survey: survey), survey)
+        return (plan, try await driver.run.controlPlane(in: survey))
       }
+      // Like the members' faults, those of the API servers count if the plan has nothing that could mend them.
+      let isJudged = made.isEmpty && made.looksAtHealth && !made.isRefused
+      var plan = made
+      if isJudged { plan.findings += plane.faults }
+      ControlPlaneText(plane: plane, console: console).show()
       let output = PlanOutput(
         console: console, showsDifferences: diff, showsEachHost: connection.verbose, total: "summary")
       // People read faults at the end, programs the summary.
@@ -60,7 +66,8 @@ struct PlanCommand: AsyncParsableCommand {
       if let out {
         try SavedPlan(plan, baseFolder: loaded.baseFolder, configuration: configuration.fullReference).write(to: out)
       }
-      if detailedExitCode, plan.hasChanges { throw ExitStatus.changesDue.code }
+      if isJudged, !plane.relevantFailures.isEmpty { throw ExitStatus(of: plane.failures.map(\.code)).code }
+      if detailedExitCode, plan.hasChanges || !plane.openChanges.isEmpty { throw ExitStatus.changesDue.code }
     } catch { throw driver.fail(error, now: "nothing was changed on any host") }
   }
 }

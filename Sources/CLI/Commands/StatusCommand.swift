@@ -8,8 +8,8 @@ struct StatusCommand: AsyncParsableCommand {
     commandName: "status",
     abstract: "Shows members, leader, versions, database sizes, alarms, certificates' days left, the last backup.",
     discussion: """
-      Exits with 1 if the cluster is not healthy. If it is, and the last backup is older than you allow, here or under \
-      `backups` in the configuration, it exits with 2.
+      Exits with 1 if the cluster is not healthy, or an API server on a control-plane node is not. Otherwise, if the last \
+      backup is older than you allow, here or under `backups` in the configuration, it exits with 2.
       """)
 
   @OptionGroup var configuration: ConfigurationOptions
@@ -25,9 +25,12 @@ struct StatusCommand: AsyncParsableCommand {
     do {
       let watch = try BackupWatch(backupOptions, spec: spec, loaded: loaded)
       async let looked = watch.look()
-      let (survey, look, found) = try await driver.withConnections {
+      let (survey, look, found, plane) = try await driver.withConnections {
         let survey = try await driver.survey(locking: false)
-        return (survey, await driver.run.health(in: survey), try await driver.run.memberFindings(survey))
+        return (
+          survey, await driver.run.health(in: survey), try await driver.run.memberFindings(survey),
+          try await driver.run.controlPlane(in: survey)
+        )
       }
       driver.tell(survey.failures, now: "nothing was changed on any host")
       let (observation, health) = (look.observation, look.health)
@@ -48,16 +51,20 @@ struct StatusCommand: AsyncParsableCommand {
       // People read faults at the end, programs the summary.
       let text = ClusterText(console: console)
       if console.format == .text { text.show(health) }
+      ControlPlaneText(plane: plane, console: console).show()
+      if console.format == .text { showFirstToExpire(spec, survey, plane, console) }
       backups.show(console)
       let findings = survey.notFounded(spec).map { found + [$0] } ?? health.findings(after: found)
-      driver.tell(survey.besidesRestore(survey.lostData(spec) + findings, spec) + backups.findings)
-      let isHealthy = health.isHealthy && survey.lostData(spec).isEmpty
+      driver.tell(survey.besidesRestore(survey.lostData(spec) + findings, spec) + plane.findings + backups.findings)
+      driver.tell(plane.failures, now: "whether Kubernetes runs there is unknown")
+      let failures = survey.failures + plane.relevantFailures
+      let isHealthy = health.isHealthy && survey.lostData(spec).isEmpty && plane.isHealthy
       try backupOptions.write(
         HealthMetrics(
-          cluster: spec.name, isHealthy: isHealthy && survey.failures.isEmpty, health: health, observation: observation,
-          backups: backups))
-      if console.format == .json { text.show(health) }
-      if !survey.failures.isEmpty { throw ExitStatus(of: survey.failures.map(\.code)).code }
+          cluster: spec.name, isHealthy: isHealthy && failures.isEmpty, health: health, observation: observation,
+          backups: backups, controlPlane: plane))
+      if console.format == .json { text.show(health, isControlPlaneHealthy: plane.isHealthy) }
+      if !failures.isEmpty { throw ExitStatus(of: failures.map(\.code)).code }
       if !isHealthy { throw ExitStatus.failed.code }
       if !backups.isWithinLimits { throw ExitStatus.changesDue.code }
     } catch { throw driver.fail(error, now: "nothing was changed on any host") }
@@ -99,6 +106,22 @@ struct StatusCommand: AsyncParsableCommand {
           member.health.isHealthy ? "healthy" : isReached ? "not healthy" : "unknown", role,
           member.version ?? "-",
           size, first.map { "\($0.days.daysText) (\($0.name))" } ?? "-"))
+  }
+
+  /// With control-plane nodes, the first certificate to expire may be in another table than the members'.
+  private func showFirstToExpire(
+    _ spec: ClusterSpec, _ survey: ClusterRun.SurveyResult, _ plane: ControlPlane, _ console: Console
+  ) {
+    let onNodes = plane.nodes.filter { $0.link != .elsewhere }.compactMap { node in
+      node.certificateEnd.map {
+        (host: node.host.name, name: CertificateRole.apiserverEtcdClient.rawValue, days: plane.now.days(until: $0))
+      }
+    }
+    let onHosts = spec.hosts.flatMap { host in
+      certificates(of: host, survey.observed[host.name]).map { (host: host.name, name: $0.name, days: $0.days) }
+    }
+    guard plane.isConfigured, let first = (onHosts + onNodes).min(by: { $0.days < $1.days }) else { return }
+    console.result("  first certificate to expire: \(first.name) on \(first.host), \(first.days.daysText)")
   }
 
   /// The certificates that were asked for and are not in place.

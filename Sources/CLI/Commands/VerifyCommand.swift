@@ -17,26 +17,41 @@ struct VerifyCommand: AsyncParsableCommand {
     let (spec, loaded) = try configuration.load(console)
     let driver = try RunDriver(spec: spec, loaded: loaded, console: console, connection: connection)
     do {
-      let (plan, trouble) = try await driver.withConnections {
-        let survey = try await driver.survey(locking: false)
+      let (plan, trouble, plane) = try await driver.withConnections {
+        let survey = try await driver.run.lookingAtControlPlane(try await driver.survey(locking: false))
         let plan = try await driver.run.plan(.bootstrap, survey: survey)
-        return (plan, plan.isRefused ? nil : await driver.trouble(survey))
+        return (
+          plan, plan.isRefused ? nil : await driver.trouble(survey), try await driver.run.controlPlane(in: survey)
+        )
       }
-      let wrong = show(plan, console)
+      var wrong = show(plan, console)
+      var files = plan.alreadyRight.values.reduce(0) { $0 + $1.count }
+      for node in plane.nodes {
+        let drift = plane.drift(on: node).compactMap { own in
+          own.path.map { ($0, own.differences.joined(separator: "; ")) }
+        }
+        let faults = Dictionary(drift) { $1 }
+        let right = node.checkedPaths.filter { faults[$0] == nil }
+        show(node.host, right: right, faults: faults, console)
+        (wrong, files) = (wrong + faults.count, files + right.count)
+      }
+      ControlPlaneText(plane: plane, console: console).show()
+      let isHealthy = trouble == nil && plane.isHealthy
       if let status = driver.report(findingsOf: plan) { throw status }
       if console.format == .json {
         console.result(JSONLine("summary", [("right", .boolean(wrong == 0)), ("wrong", .integer(wrong))]).text)
       } else {
-        let files = plan.alreadyRight.values.reduce(0) { $0 + $1.count }
         let all = wrong + files
         console.result(
           wrong == 0
-            ? "All \(all) files are as they should be\(trouble == nil ? "" : ", but the cluster is not healthy")."
+            ? "All \(all) files are as they should be\(isHealthy ? "" : ", but the cluster is not healthy")."
             : wrong == 1
               ? "1 of \(all) files is not as it should be." : "\(wrong) of \(all) files are not as they should be.")
       }
       if let trouble { driver.tell(trouble.findings, now: "nothing was changed on any host") }
-      if wrong > 0 || trouble != nil { throw ExitStatus.failed.code }
+      driver.tell(plane.faults + plane.warnings)
+      if !plane.relevantFailures.isEmpty { throw ExitStatus(of: plane.failures.map(\.code)).code }
+      if wrong > 0 || !isHealthy || !plane.drift.isEmpty { throw ExitStatus.failed.code }
     } catch { throw driver.fail(error, now: "nothing was changed on any host") }
   }
 
@@ -64,26 +79,31 @@ struct VerifyCommand: AsyncParsableCommand {
         }
       }
       wrong += faults.count
-      let paths = ((plan.alreadyRight[host.name] ?? []) + faults.keys).sorted()
-      if console.format == .json {
-        for path in paths {
-          console.result(
-            JSONLine(
-              "file",
-              [
-                ("host", .string(host.name)), ("path", .string(path)), ("right", .boolean(faults[path] == nil)),
-                ("fault", .optional(faults[path])),
-              ]
-            ).text)
-        }
-        continue
-      }
-      guard !paths.isEmpty else { continue }
-      console.result(console.styled(host.name, .bold) + "  \(host.address)")
-      for line in PathTree(paths).lines(mark: { faults[$0].map { console.styled($0, .red) } ?? "" }) {
-        console.result(line)
-      }
+      show(host, right: plan.alreadyRight[host.name] ?? [], faults: faults, console)
     }
     return wrong
+  }
+
+  /// Prints one host's tree.
+  private func show(_ host: HostSpec, right: [String], faults: [String: String], _ console: Console) {
+    let paths = (right + faults.keys).sorted()
+    if console.format == .json {
+      for path in paths {
+        console.result(
+          JSONLine(
+            "file",
+            [
+              ("host", .string(host.name)), ("path", .string(path)), ("right", .boolean(faults[path] == nil)),
+              ("fault", .optional(faults[path])),
+            ]
+          ).text)
+      }
+      return
+    }
+    guard !paths.isEmpty else { return }
+    console.result(console.styled(host.name, .bold) + "  \(host.address)")
+    for line in PathTree(paths).lines(mark: { faults[$0].map { console.styled($0, .red) } ?? "" }) {
+      console.result(line)
+    }
   }
 }

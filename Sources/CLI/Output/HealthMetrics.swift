@@ -11,9 +11,10 @@ struct HealthMetrics {
   let health: ClusterHealth
   let observation: ClusterObservation
   let backups: BackupText
+  var controlPlane: ControlPlane?
 
   /// The file: each metric with its help and type, once.
-  var text: String { (ofCluster + ofMembers + ofBackups).joined() }
+  var text: String { (ofCluster + ofMembers + ofNodes + ofBackups).joined() }
 
   private var ofCluster: [String] {
     [
@@ -37,6 +38,18 @@ struct HealthMetrics {
       each("quorate_member_database_size_bytes", "The size of the member's database file.") {
         $0.status.map { Int($0.databaseSize) }
       },
+    ]
+  }
+
+  /// A node that could not be looked at has no sample.
+  private var ofNodes: [String] {
+    let nodes = (controlPlane?.nodes ?? []).filter {
+      $0.link != .none && ($0.readiness == .ready || $0.readiness.isDown)
+    }
+    return [
+      PrometheusText.gauge(
+        "quorate_apiserver_ready", "Whether the kube-apiserver on a control-plane node is ready.",
+        nodes.map { (labels + [("host", $0.host.name)], $0.readiness == .ready ? "1" : "0") })
     ]
   }
 

@@ -25,6 +25,9 @@ struct PlanText {
     return lines
   }
 
+  /// The width of the column with the stages' names. A command of the user's does not widen it.
+  private var labelWidth: Int { max(10, plan.stages.filter { $0.command == nil }.map(\.id.rawValue.count).max() ?? 0) }
+
   /// The changes in one place, or in several that get the same.
   private func lines(for entries: [PlanGroup.Entry], hosts count: Int) -> [String] {
     var stage: Stage.ID?
@@ -33,7 +36,7 @@ struct PlanText {
       stage = entry.stage
       let hosts = entry.hosts.count == count ? "" : " (\(entry.hosts.joined(separator: ", ")) only)"
       return entry.lines.enumerated().map { index, line in
-        "  \((index == 0 ? label : "").padded(to: 10)) \(line)\(index == 0 ? hosts : "")"
+        "  \((index == 0 ? label : "").padded(to: labelWidth)) \(line)\(index == 0 ? hosts : "")"
       }
     }
   }
@@ -108,8 +111,11 @@ struct PlanText {
         switch stage.rollout {
         case .together where stage.command?.place == .here: "on the operator's machine"
         case .together:
-          stage.hosts.count == plan.spec.hosts.count
+          Set(stage.hosts.map(\.host)) == Set(plan.spec.hosts.map(\.name))
             ? "on all hosts together" : "on " + stage.hosts.map(\.host).joined(separator: ", ")
+        case .oneAtATime
+        where stage.hosts.allSatisfy({ own in plan.spec.controlPlane.contains { $0.name == own.host } }):
+          "one control-plane node at a time, each when the one before is ready"
         case .oneAtATime(let gate) where !gate.disturbs:
           "one host at a time, while the members are a healthy quorum; none is stopped"
         case .oneAtATime: "one member at a time, each while the others are a healthy quorum"
@@ -117,7 +123,8 @@ struct PlanText {
       let after = stage.after.isEmpty ? "" : ", after \(stage.after.map(\.rawValue).joined(separator: " and "))"
       let health = stage.followsHealth ? ", when the members are healthy" : ""
       let plugins = [stage.issuer.map { ", issuer \($0.plugin)" }, stage.transport.map { ", transport \($0.plugin)" }]
-      return "  \(stage.id.rawValue.padded(to: 10)) \(how)\(after)\(health)\(plugins.compactMap(\.self).joined())"
+      return
+        "  \(stage.id.rawValue.padded(to: labelWidth)) \(how)\(after)\(health)\(plugins.compactMap(\.self).joined())"
     }
   }
 

@@ -20,6 +20,15 @@ struct ConfigurationChange {
   /// Whether the file says so already.
   var isWritten: Bool { before == after }
 
+  /// Says that the file was changed.
+  func tell(_ console: Console) {
+    if console.format == .json {
+      console.result(JSONLine("configuration-changed", fields).text)
+    } else {
+      console.progress(sentence)
+    }
+  }
+
   /// The file itself, if the path is a link: the link stays.
   private var target: String {
     guard let resolved = realpath(path, nil) else { return path }

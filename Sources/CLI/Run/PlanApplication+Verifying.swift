@@ -43,6 +43,11 @@ extension PlanApplication {
     }
     let changed = PlanCounts(plan).doneText
     guard plan.looksAtHealth else {
+      if plan.findings.contains(where: { $0.subject == .openChange }),
+        let status = try await kubernetes(in: again, after: plan).status
+      {
+        return (status, "")
+      }
       let left = rest.leftOut.isEmpty ? "" : " " + PlanText.leftOutText(rest)
       return (nil, changed + left)
     }
@@ -75,12 +80,36 @@ extension PlanApplication {
     driver.tell(health.findings)
     if let status = status(ofLeftOut: plan) { return (status, "\(changed) \(PlanText.leftOutText(plan))") }
     if let unreached { return (ExitStatus.unreachable.code, unreached) }
+    var kubernetes: (status: ExitCode?, text: String) = (nil, "")
+    if health.isHealthy { kubernetes = try await self.kubernetes(in: again, after: plan) }
+    if let status = kubernetes.status { return (status, "") }
     let members = health.healthyVoters == 1 ? "1 member is healthy" : "\(health.healthyVoters) members are healthy"
     return (
       health.isHealthy ? nil : ExitStatus.failed.code,
       !health.isHealthy && request.traits.endsHealthy
-        ? "" : "\(members), cluster \(health.clusterIDs.first.map { "\($0)" } ?? "?"): \(changed)"
+        ? "" : "\(members), cluster \(health.clusterIDs.first.map { "\($0)" } ?? "?"): \(changed)\(kubernetes.text)"
     )
+  }
+
+  /// Looks at the control plane, and reports what keeps Kubernetes from being in order.
+  ///
+  /// - Returns: The status to end with, nil if all is well; and what to add to the last line.
+  func kubernetes(
+    in survey: ClusterRun.SurveyResult, after plan: Plan
+  ) async throws -> (status: ExitCode?, text: String) {
+    let plane = try await driver.run.controlPlane(in: survey, patience: .seconds(plan.isEmpty ? 5 : 90))
+    try Task.checkCancellation()
+    let (findings, failures) = (plane.verdict(after: plan, of: request), plane.relevantFailures)
+    guard findings.isEmpty, failures.isEmpty else {
+      let now =
+        (plan.isEmpty ? "nothing was changed" : "the plan was carried out")
+        + (plan.looksAtHealth ? ", and etcd is healthy" : "")
+      driver.tell(findings, now: failures.isEmpty ? now : "")
+      driver.tell(failures, now: now + "; whether Kubernetes runs there is unknown")
+      return (ExitStatus(of: failures.map(\.code)).code, "")
+    }
+    let ready = plane.nodes.count { $0.usesCluster && $0.readiness == .ready }
+    return (nil, ready == 0 ? "" : ready == 1 ? " The API server is ready." : " \(ready) API servers are ready.")
   }
 
   /// Reports hosts that could not be looked at again.

@@ -101,10 +101,11 @@ struct PlanApplication {
       guard changed.isEmpty else { return ExitStatus(of: changed.map(\.code)).code }
       plan = await driver.checkingIssuers(of: saved)
     } else {
-      let survey = try await driver.survey(
+      let hosts = try await driver.survey(
         locking: true, nodes: request.includesControlPlane ? driver.spec.controlPlane : [],
         allowingUnreachable: request.allowsUnreachableHosts, leavingOut: request.goesHostByHost,
         comparingHashes: request.comparesHashes)
+      let survey = try await driver.run.lookingAtControlPlane(hosts, for: request)
       plan = try await driver.plan(request, selection, survey: survey)
       seen = survey
     }
@@ -126,8 +127,8 @@ struct PlanApplication {
     if let status = driver.report(findingsOf: plan, changedBefore: changedBefore) { return status }
     guard !plan.isEmpty else {
       guard isConfigurationWritten(now: "the members are as they should be") else { return ExitStatus.failed.code }
-      finish(
-        plan, nil, PlanText.nothingToDo(plan))
+      if plan.looksAtHealth, let seen, let status = try await kubernetes(in: seen, after: plan).status { return status }
+      finish(plan, nil, PlanText.nothingToDo(plan))
       return status(ofLeftOut: plan)
     }
     guard await isConfirmed(plan) else { return ExitStatus.failed.code }
@@ -222,11 +223,7 @@ struct PlanApplication {
       driver.problems.report(error, now: now)
       return false
     }
-    if driver.console.format == .json {
-      driver.console.result(JSONLine("configuration-changed", change.fields).text)
-    } else {
-      driver.console.progress(change.sentence)
-    }
+    change.tell(driver.console)
     return true
   }
 

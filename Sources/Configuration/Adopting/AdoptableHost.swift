@@ -12,6 +12,8 @@ public struct AdoptableHost: Sendable {
   let kubelet: Version?
   let kubeadm: Version?
   let manifest: String?
+  /// Whether its member is kubeadm's own, on a control-plane node.
+  let isStacked: Bool
   /// The cluster that Quorate knows it by; nil: it has no record.
   let record: MemberRecord?
   /// What the second look saw.
@@ -30,6 +32,7 @@ public struct AdoptableHost: Sendable {
       RunningEtcd.probe, HostKubeadm.probe, .command(id: nameID, HostCommand(["uname", "-n"], timeoutSeconds: 10)),
       .command(id: kubeletID, HostCommand(["kubelet", "--version"], timeoutSeconds: 10)),
       .file(path: host.layout.staticPodManifest, limit: 65_536), .file(path: host.layout.memberRecord, limit: 65_536),
+      .folder(path: host.layout.manifestsFolder),
     ]
   }
 
@@ -42,6 +45,7 @@ public struct AdoptableHost: Sendable {
     kubelet = answers.version(of: .kubelet, Self.kubeletID)
     kubeadm = HostKubeadm.version(in: answers)
     manifest = answers.file(login.layout.staticPodManifest).text
+    isStacked = !StackedMembers([login], [login.name: seen]).isEmpty
     record = seen.record(login.layout)
   }
 

@@ -78,6 +78,12 @@ public struct AdoptedInventory {
           ? "start it, or leave the host out: the other members know about it" : "describe this cluster by hand")
       return
     }
+    if host.isStacked {
+      add(
+        .warning, "stacked", host: name, "the host is a control-plane node with kubeadm's own (stacked) etcd",
+        why: "kubeadm manages that member, so Quorate changes nothing there",
+        fix: "use the file for quorate status, quorate health and quorate snapshot save")
+    }
     if etcd.flags["config-file"] != nil {
       add(
         .error, "config-file", host: name, "etcd is configured by a file, \(etcd.flags["config-file"] ?? "")",

@@ -16,7 +16,7 @@ extension ClusterAssessment {
       isAuthorityKeyMissing: spec.authority.keyAt == .firstHost && authority.plan.isKeyMissing,
       sights: PeerSight(hosts: spec.hosts, observed: survey.observed))
     async let served = served(survey)
-    async let nodesSeen = observeNodes(nodes)
+    async let nodesSeen = observeNodes(nodes, filesOnly: true)
     let (shown, seen) = (await served, await nodesSeen)
     var certificates: [CheckedCertificate] = []
     for host in spec.hosts {
@@ -71,17 +71,9 @@ extension ClusterAssessment {
   }
 
   /// Looks at control-plane nodes, those that are connected.
-  func observeNodes(_ nodes: [HostSpec]) async -> [String: ObservedHost] {
-    let (toolkit, clock) = (settings.toolkit, settings.wallClock)
-    let answers = await forEachHost(nodes) { [sessions] node -> Result<ObservedHost, RunFailure> in
-      guard let session = sessions[node.name] else { return .failure(RunFailure.notConnected(node)) }
-      do {
-        return .success(
-          try await Survey(CoreProbes.probes(forNode: node)).observe(session, toolkit: toolkit, wallClock: clock))
-      } catch { return .failure(RunFailure(error, doing: "check the files on", host: node)) }
-    }
+  func observeNodes(_ nodes: [HostSpec], filesOnly: Bool = false) async -> [String: ObservedHost] {
     var observed: [String: ObservedHost] = [:]
-    for case .success(let node) in answers { observed[node.name] = node }
+    for case .success(let node) in await lookAtNodes(nodes, filesOnly: filesOnly) { observed[node.name] = node }
     return observed
   }
 }

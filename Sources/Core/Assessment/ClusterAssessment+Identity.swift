@@ -17,7 +17,7 @@ extension ClusterAssessment {
     let identity = identity(survey)
     var findings: [Finding] = []
     for host in settings.spec.hosts {
-      guard let observed = survey.observed[host.name] else { continue }
+      guard let observed = survey.observed[host.name], StackedMembers([host], survey.observed).isEmpty else { continue }
       if var other = Preflight.otherServiceManager(settings.spec, host, observed), other.severity == .error {
         // The fault is in the configuration, not in the member.
         other.severity = .warning

@@ -19,17 +19,4 @@ extension ClusterAssessment {
     for (host, answer) in zip(hosts, answers) { if case .success(true) = answer { stale.insert(host.name) } }
     return stale
   }
-
-  /// Whether a control plane keeps its objects in the cluster, below the prefix that kube-apiservers use by default
-  /// (`--etcd-prefix`). False if no member can be asked.
-  func servesControlPlane() async -> Bool {
-    for host in settings.spec.hosts {
-      guard let session = sessions[host.name] else { continue }
-      let answer = try? await MemberAccess(makeClient: settings.etcdClients).call(session) {
-        try await $0.holdsKeys(beginningWith: "/registry/")
-      }
-      if let answer { return answer }
-    }
-    return false
-  }
 }

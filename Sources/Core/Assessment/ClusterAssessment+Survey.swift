@@ -12,6 +12,8 @@ extension ClusterRun {
     var askedFromHere: [String: MemberObservation] = [:]
     /// Hashes that can be compared, by host, if those of the survey could not be.
     var hashes: [String: EtcdHash] = [:]
+    /// The control plane; nil until it was looked at (``ClusterRun/lookingAtControlPlane(_:for:)``).
+    package internal(set) var controlPlane: ControlPlane?
 
     /// The members of a founded cluster that have lost their data.
     public func lostData(_ spec: ClusterSpec) -> [Finding] {
@@ -69,11 +71,14 @@ extension ClusterAssessment {
         CoreProbes.probes(for: host)
         + HostNetwork.probes(for: host, among: settings.spec.hosts)
         + asked + asked.foldersOfFiles + (comparingHashes ? EtcdSurvey.hashProbes(for: host) : [])
-      surveys[host.name] = Survey(probes, versionsIn: host.layout.lockFile.parentFolder)
+      let use = host == all.first ? [KubernetesUse.probe(of: host)] : []
+      surveys[host.name] = Survey(probes + use, versionsIn: host.layout.lockFile.parentFolder)
     }
     let hosts = all.filter { sessions[$0.name] != nil }
     settings.report(.surveyStarted(hosts: hosts.map(\.name)))
     let (toolkit, clock, report) = (settings.toolkit, settings.wallClock, settings.report)
+    // Control-plane nodes are surveyed if they are connected.
+    async let nodes = observeNodes(settings.spec.controlPlane.filter { sessions[$0.name] != nil })
     let results = await forEachHost(hosts) { [sessions, surveys] host -> Result<ObservedHost, RunFailure> in
       guard let session = sessions[host.name], let survey = surveys[host.name] else {
         return .failure(RunFailure.notConnected(host))
@@ -90,11 +95,9 @@ extension ClusterAssessment {
         return .failure(failure)
       }
     }
-    var observed: [String: ObservedHost] = [:]
+    var observed: [String: ObservedHost] = await nodes
     for case .success(let host) in results { observed[host.name] = host }
     var result = ClusterRun.SurveyResult(observed: observed, failures: results.failures())
-    // Control-plane nodes are surveyed if they are connected.
-    result.observed.merge(await observeNodes(settings.spec.controlPlane.filter { sessions[$0.name] != nil })) { $1 }
     let silent = hosts.filter { host in observed[host.name].map { EtcdSurvey.isUnanswerable($0.answers) } ?? false }
     let seen = result.observed
     let asked = await forEachHost(silent) { [sessions, settings] host -> Result<MemberObservation, RunFailure> in

@@ -55,21 +55,4 @@ enum CoreProbes {
     probes += EtcdSurvey.probes(for: host).filter { $0.key != EtcdSurvey.metricsKey }
     return probes
   }
-
-  /// What must be known of a control-plane node: the files by which it reaches etcd.
-  static func probes(forNode node: HostSpec) -> [Probe] {
-    let layout = node.layout
-    return [
-      .file(path: layout.authorityCertificate, limit: fileLimit),
-      .file(path: layout.certificate(.apiserverEtcdClient), limit: fileLimit),
-      .secretFile(path: layout.key(.apiserverEtcdClient), limit: fileLimit),
-      .file(path: layout.pendingRequest(.apiserverEtcdClient), limit: fileLimit),
-      .secretFile(path: layout.pendingKey(.apiserverEtcdClient), limit: fileLimit),
-      .file(path: ControlPlaneNode.manifest(layout), limit: 0),
-      .file(path: ControlPlaneNode.movedManifest(layout), limit: 0), .file(path: layout.kubernetesFolder, limit: 0),
-      .file(path: layout.pkiFolder, limit: 0), .file(path: layout.etcdPKIFolder, limit: 0),
-      .file(path: ControlPlaneNode.restartMark(layout), limit: 0),
-      .file(path: layout.quorateFolder, limit: 0), .file(path: layout.pendingFolder, limit: 0),
-    ]
-  }
 }

@@ -311,6 +311,11 @@ struct PlanExecution: Sendable {
         result.untouched = stage.hosts[index...].map(\.host)
         return
       }
+      if let failure = await stranding(by: host, rule, in: stage.id, others.observation) {
+        if stop.isRequested { result.isStopped = true } else { result.failures.append(failure) }
+        result.untouched = stage.hosts[index...].map(\.host)
+        return
+      }
       if host.steps.contains(where: \.stopsMember) {
         await moveLeader(
           awayFrom: host.host, stage.id, sparing: Set(stage.hosts[index...].map(\.host)), others.observation)

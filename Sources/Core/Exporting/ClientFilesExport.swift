@@ -73,14 +73,19 @@ struct ClientFilesExport {
   /// Puts the files where kubeadm looks for them on a control-plane node. Files that are already right stay.
   func place(_ files: ClientFiles, on host: HostSpec, replacing: Bool) async throws(RunFailure) -> [PlacedFile] {
     guard let session = sessions[host.name] else { throw RunFailure.notConnected(host) }
-    let folder = host.layout.pkiFolder
-    let folders = [host.layout.kubernetesFolder, folder, host.layout.etcdPKIFolder]
+    let layout = host.layout
+    let folder = layout.pkiFolder
+    let folders = [layout.kubernetesFolder, folder, layout.etcdPKIFolder]
+    let (manifest, mark) = (ControlPlaneNode.manifest(layout), ControlPlaneNode.restartMark(layout))
     let paths = files.files.map { "\(folder)/\($0.name)" }
     var seen: [String: ObservedFile] = [:]
     var isSame: [String: Bool] = [:]
     do {
       var answer = try await session.perform(
-        [.files(limit: CoreProbes.fileLimit, paths: paths), .files(limit: 0, paths: folders)], timeoutSeconds: 30)
+        [
+          .files(limit: CoreProbes.fileLimit, paths: paths),
+          .files(limit: 0, paths: folders + [manifest, layout.staticPodManifest, layout.quorateFolder, mark]),
+        ], timeoutSeconds: 30)
       defer { answer.wipe() }
       for reply in answer.replies {
         guard case .files(let found) = reply else { continue }
@@ -92,6 +97,13 @@ struct ClientFilesExport {
       }
     } catch { throw RunFailure(error, doing: "check the files on", host: host) }
     let others = paths.filter { seen[$0] != nil && isSame[$0] != true }
+    guard others.isEmpty || seen[manifest] == nil || seen[layout.staticPodManifest] == nil else {
+      throw RunFailure(
+        host: host.name, code: "host.kubernetes-node",
+        what: "\(host.name) is a control-plane node with kubeadm's own (stacked) etcd",
+        why: "its member and its API server use these files, and would stop working with others",
+        fix: "name only nodes whose kubeadm is set up for external etcd, or is not set up yet")
+    }
     guard others.isEmpty || replacing else { throw .differentFiles(others, host: host.name) }
 
     var operations: [HostOperation] = [.expect(paths.map { (path: $0, seen: seen[$0] ?? .absent) })]
@@ -100,6 +112,15 @@ struct ClientFilesExport {
       operations.append(.makeFolder(path: path, mode: 0o755, owner: nil))
     }
     var puts: [HostOperation] = []
+    // The kube-apiserver reads its CAs only when it starts. The mark makes the next apply restart it.
+    if seen[manifest] != nil, isSame[paths[0]] != true, seen[mark] == nil {
+      if seen[layout.quorateFolder] == nil {
+        operations.append(.makeFolder(path: layout.quorateFolder, mode: 0o700, owner: nil))
+      }
+      let text = Array(ControlPlaneNode.restartMarkText.utf8)
+      puts.append(
+        .put(index: paths.count, path: mark, mode: 0o600, owner: nil, content: .bytes(text), count: text.count))
+    }
     // A pair is replaced as a pair.
     let isPairRight = paths.dropFirst().allSatisfy { isSame[$0] == true }
     for (index, (file, path)) in zip(files.files, paths).enumerated() {

@@ -19,16 +19,9 @@ package enum RestoreScript {
     _ verb: String, _ layout: HostLayout, _ arguments: [String] = [], timeoutSeconds: Int = 60
   ) -> HostCommand {
     HostCommand(
-      ["sh", "-c", #"eval "$(printf %b "$0")""#, onOneLine, verb, layout.dataFolder, "00000000"] + arguments,
+      inline.words + [verb, layout.dataFolder, "00000000"] + arguments,
       timeoutSeconds: timeoutSeconds, summary: "\(verb) at \(layout.dataFolder)")
   }
 
-  /// The text as `printf %b` reads it, without comments and indentation.
-  private static let onOneLine: String = {
-    let lines = String(decoding: bytes, as: UTF8.self).split(separator: "\n").compactMap { line -> Substring? in
-      let stripped = line.drop { $0 == " " }
-      return stripped.isEmpty || stripped.hasPrefix("#") ? nil : stripped
-    }
-    return lines.joined(separator: "\n").replacing("\\", with: "\\\\").replacing("\n", with: "\\n")
-  }()
+  private static let inline = InlineScript(bytes)
 }

@@ -30,12 +30,13 @@ run() {
   host) "$@" ;;
   ctr)
     ctr --namespace k8s.io run --rm --net-host --env ETCDCTL_API=3 \
-      --mount "type=bind,src=$data,dst=$data,options=rbind:rw" "$image" "quorate-$id-$$" "$@"
+      ${data:+--mount "type=bind,src=$data,dst=$data,options=rbind:rw"} "$image" "quorate-$id-$$" "$@"
     ;;
   *)
     program=$1
     shift
-    "$runtime" run --rm --network host --env ETCDCTL_API=3 --volume "$data:$data" --entrypoint "$program" "$image" "$@"
+    "$runtime" run --rm --network host --env ETCDCTL_API=3 ${data:+--volume "$data:$data"} \
+      --entrypoint "$program" "$image" "$@"
     ;;
   esac
 }
@@ -129,9 +130,11 @@ look) # prints the data's size in KiB, which cluster it belongs to, and how far 
   echo "${said:-}"
   ;;
 tool) # IMAGE MINOR: finds the tool that restores here, and whether it can raise the revision
-  image=$1 minor=$2
+  # A new host has no data folder yet, and no container starts with a mount that is missing.
+  image=$1 minor=$2 data=
   find_tool
-  if run "$tool" snapshot restore --help 2>&1 | grep -q -e --bump-revision; then echo "raises"; else echo "$tool $minor"; fi
+  said=$(run "$tool" snapshot restore --help 2>&1) || die "$tool says: $said"
+  case $said in *--bump-revision*) echo "raises" ;; *) echo "$tool $minor" ;; esac
   ;;
 prepare) # IMAGE MINOR NAME CLUSTER TOKEN PEER OWNER BUMP: restores the snapshot next to the data, which is not touched
   image=$1 minor=$2 name=$3 cluster=$4 token=$5 peer=$6 owner=$7 bump=$8

@@ -4,8 +4,12 @@ package struct OperationTraits: Sendable, Hashable {
   var needsCertificates = false
   /// Whether certificates that members lack are made by it as well.
   var makesMissingPairs = false
-  /// Whether control-plane nodes are part of it.
+  /// Whether control-plane nodes are part of it as hosts are: one that cannot be reached is its own matter.
   package var includesControlPlane = false
+  /// Whether its plans keep the API servers' endpoints in step with the members.
+  package var pointsControlPlane = false
+  /// Whether its plans may have steps on control-plane nodes.
+  var changesControlPlane: Bool { includesControlPlane || pointsControlPlane }
   /// Whether members may come and go by it.
   package var changesMembers = false
   /// Whether hosts without a running member get what they lack, if the run has a source of programs.

@@ -36,7 +36,7 @@ private struct StageChooser {
   }
 
   mutating func choose() {
-    let pipeline = selection.pipeline
+    let pipeline = selection.pipeline.carryingControlPlane
     for part in pipeline.parts {
       let reason = selection.reason(toLeaveOut: part)
       switch part {
@@ -138,5 +138,21 @@ private struct StageChooser {
       Finding(
         .error, code: "pipeline.precondition", what: "`files` creates the CA, but \(first) is left out",
         why: "the CA's key is kept on the first host (`ca.keyAt: first-host`)", fix: "include \(first) as well"))
+  }
+}
+
+extension Pipeline {
+  /// With the stage `control-plane` in its place, if the pipeline changes members and does not name it: a member must not
+  /// leave while API servers depend on it.
+  fileprivate var carryingControlPlane: Pipeline {
+    let ids = parts.map { part -> Stage.ID? in if case .stage(let selected) = part { selected.id } else { nil } }
+    guard !ids.contains(.controlPlane) else { return self }
+    let before = ids.firstIndex { $0 == .leaving || $0 == .update }
+    guard let index = before ?? ids.lastIndex(where: { $0?.changesMembers == true }).map({ $0 + 1 }) else {
+      return self
+    }
+    var pipeline = self
+    pipeline.parts.insert(.stage(SelectedStage(.controlPlane)), at: index)
+    return pipeline
   }
 }

@@ -42,6 +42,12 @@ extension Finding {
     case configuration(Configuration)
     /// A plugin cannot be loaded, or has failed.
     case plugin
+    /// A change on the control plane that is left to the user.
+    case openChange
+    /// Anything else about the control plane.
+    case controlPlane
+    /// That a cluster which is adopted is kubeadm's own.
+    case stacked
     /// The command line.
     case usage
     /// Anything else: it matters to every verb.
@@ -185,6 +191,9 @@ extension Finding {
   /// Whether it is about the way to a host.
   package var isOfConnection: Bool { if case .connection = subject { true } else { false } }
 
+  /// Whether it is about the control plane.
+  var isOfControlPlane: Bool { subject == .controlPlane || subject == .openChange }
+
   /// Whether a service manager says it of a member.
   package var isOfMember: Bool { if case .member = subject { true } else { false } }
 }
@@ -221,6 +230,8 @@ extension Finding.Subject {
       case "snapshot": .snapshot(Snapshot(name))
       case "config": .configuration(Configuration(name))
       case "plugin": .plugin
+      case "control-plane": name == "open" ? .openChange : .controlPlane
+      case "adopt" where name == "stacked": .stacked
       case "usage": .usage
       default: .other
       }

@@ -15,13 +15,15 @@ struct PlanInput: Sendable {
   var snapshotFolder: String?
   /// The control-plane nodes that were surveyed, if they are part of it.
   var nodes: [NodeInput] = []
+  /// The control plane; nil: it was not looked at.
+  var controlPlane: ControlPlane?
   /// What a restore restarts on control-plane nodes.
   var readers: [ControlPlaneReaders] = []
   /// Whether a rotation of the CA waits between two phases: pairs are left as they are, and so is what waits for them.
   var leavesCertificates = false
   /// How far a rotation of the CA is; nil if none was requested.
   var rotation: AuthorityRotation?
-  /// Whether a Kubernetes control plane keeps its objects in the cluster, for a rotation that must know it.
+  /// Whether a Kubernetes control plane may keep its objects in the cluster, for a rotation that must know it.
   var servesControlPlane = false
   /// Hosts whose member was not started since its file of CAs was written, as far as that is known.
   var staleTrust: Set<String> = []
@@ -81,6 +83,9 @@ struct NodeInput: Sendable {
   var observed: ObservedHost
   /// The kube-apiserver's client pair.
   var pair: PairState
+
+  /// Whether its kube-apiserver was not restarted since its CA file was written.
+  var awaitsRestart: Bool { observed.awaitsRestart(node.layout) }
 
   func seen(_ path: String) -> ObservedFile { observed.answers.file(path) }
 }

@@ -12,12 +12,19 @@ extension PlanPreparation {
   }
 
   /// Judges the pairs of the control-plane nodes that were surveyed. Their owners stay the same.
+  ///
+  /// - Parameter takesOver: Whether nodes that have lost their etcd are among them.
   func nodes(
-    _ survey: ClusterRun.SurveyResult, authority: AuthorityResolution, now: Instant, windowSeconds: Int64?
+    _ survey: ClusterRun.SurveyResult, authority: AuthorityResolution, now: Instant, windowSeconds: Int64?,
+    takesOver: Bool
   ) -> [NodeInput] {
     guard settings.spec.apiserverClient != .none, let first = settings.spec.hosts.first else { return [] }
     return settings.spec.controlPlane.compactMap { node in
-      guard let observed = survey.observed[node.name] else { return nil }
+      guard let observed = survey.observed[node.name],
+        survey.controlPlane?[node.name]?.isSomebodyElses != true
+          || takesOver
+            && survey.controlPlane?[node.name]?.link == .detached
+      else { return nil }
       var member = assessment.context(of: first, token: nil, phase: .existing)
       member.host = node
       var service = ServiceReply()

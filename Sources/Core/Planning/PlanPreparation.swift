@@ -66,14 +66,16 @@ struct PlanPreparation {
     var authority = AuthorityResolution(
       spec: spec, leaving: identity.phase == .existing ? settings.otherHosts : nil, observed: survey.observed,
       brought: brought, toolkit: settings.toolkit, now: now)
+    // What nodes trust tells how far a rotation is only to the verbs that change it there.
+    let trusting = survey.observed.filter { name, _ in
+      survey.controlPlane?[name].map { traits.includesControlPlane && !$0.isSomebodyElses } ?? true
+    }
     let rotation = AuthorityRotation(
-      spec: spec, leaving: settings.otherHosts, observed: survey.observed, brought: brought, toolkit: settings.toolkit)
+      spec: spec, leaving: settings.otherHosts, observed: trusting, brought: brought, toolkit: settings.toolkit)
     var staleTrust: Set<String> = []
     var leavesCertificates = false
-    var servesControlPlane = false
     if let rotating = traits.rotation {
       (authority.plan, authority.parsed) = Self.authority(of: rotation, rotating, toolkit: settings.toolkit)
-      if spec.controlPlane.isEmpty, rotating.begins { servesControlPlane = await assessment.servesControlPlane() }
       // If the configuration names the CA, no file shows which member was not restarted last.
       if rotation.isUnderWay || rotating.begins && spec.authority.keyAt != .firstHost {
         staleTrust = await assessment.staleTrust(survey, rotation)
@@ -125,6 +127,8 @@ struct PlanPreparation {
         membership, moves)
       findings += membership?.findings ?? []
     }
+    findings = StackedMembers(spec.hosts + settings.otherHosts, survey.observed).replacing(
+      findings.sparingData(on: spec.hosts, survey.observed))
     // A plan for some of the hosts would be a plan for another cluster.
     if !failures.isEmpty || !moved.isEmpty && !traits.goesHostByHost { hosts = [] }
     return PlanInput(
@@ -132,10 +136,14 @@ struct PlanPreparation {
       hosts: hosts, findings: findings, now: now,
       acceptsDowntime: settings.acceptsDowntime, takesSnapshot: settings.takesSnapshot,
       snapshotFolder: settings.snapshotFolder,
-      nodes: traits.includesControlPlane && !leavesCertificates
-        ? nodes(survey, authority: authority, now: now, windowSeconds: traits.renewalWindowSeconds) : [],
-      leavesCertificates: leavesCertificates, rotation: traits.rotation.map { _ in rotation },
-      servesControlPlane: servesControlPlane, staleTrust: staleTrust, membership: membership, moves: moves,
+      nodes: traits.changesControlPlane && !leavesCertificates
+        ? nodes(
+          survey, authority: authority, now: now, windowSeconds: traits.renewalWindowSeconds,
+          takesOver: traits.losesData) : [],
+      controlPlane: survey.controlPlane, leavesCertificates: leavesCertificates,
+      rotation: traits.rotation.map { _ in rotation },
+      servesControlPlane: survey.controlPlane?.use?.holdsObjects != false, staleTrust: staleTrust,
+      membership: membership, moves: moves,
       departing: try await departing(survey, identity),
       otherHosts: settings.otherHosts + (membership?.strangers(besides: spec.hosts + settings.otherHosts) ?? []),
       observation: observation)

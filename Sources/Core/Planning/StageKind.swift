@@ -88,6 +88,8 @@ extension StageKind {
   static let files = StageKind(.files, "Certificates and configuration", done: "files in place", .asksIssuerFirst)
   static let starting = StageKind(
     .starting, "Start the members that are down, together", done: "started, healthy", .waitsForNoIssuer)
+  static let renewal = StageKind(
+    .renewal, "Renew certificates", done: "renewed", .replacesPairsInUse, .keepsMembersRunning, .goesOnAfterFailure)
   static let update = StageKind(
     .update, "Update, one member at a time", done: "updated, healthy", .replacesPairsInUse, .togetherOnlyWhileDown)
 }

@@ -91,6 +91,8 @@ extension ClusterRun {
     var known = survey
     known.failures = []
     let input = try await PlanPreparation(assessment).input(of: known, for: .bootstrap, changingMembers: false)
-    return (HostComparison(input: input).drift(), input.findings)
+    // kubeadm's own members are not meant to be as Quorate would make them.
+    let isStacked = !StackedMembers(settings.spec.hosts, survey.observed).isEmpty
+    return (isStacked ? [] : HostComparison(input: input).drift(), input.findings)
   }
 }

@@ -72,6 +72,8 @@ public actor ClusterRun {
   let session: ClusterSession
   /// Whether this run has installed what hosts lacked. It does so once: what is still missing then is an error.
   private var hasInstalled = false
+  /// Why control-plane nodes cannot be reached, by name. They are tried once in a run.
+  private(set) var unreachableNodes: [String: RunFailure] = [:]
 
   /// Makes a run; nothing is connected yet.
   public init(_ settings: Settings) {
@@ -90,7 +92,18 @@ public actor ClusterRun {
   /// - Parameter hosts: Which ones, also such that are not the cluster's; nil: all that the run has to do with.
   /// - Returns: A failure for each host that could not be reached.
   public func connect(to hosts: [HostSpec]? = nil) async -> [RunFailure] {
-    await session.connect(to: hosts ?? settings.spec.hosts + settings.otherHosts)
+    let hosts = hosts ?? settings.spec.hosts + settings.otherHosts
+    let failures = await session.connect(to: hosts)
+    for host in hosts { unreachableNodes[host.name] = nil }
+    note(unreachable: failures)
+    return failures
+  }
+
+  /// Remembers the control-plane nodes among hosts that failed.
+  func note(unreachable failures: [RunFailure]) {
+    for node in settings.spec.controlPlane {
+      if let failure = failures.first(where: { $0.host == node.name }) { unreachableNodes[node.name] = failure }
+    }
   }
 
   /// Gives the locks back and closes every connection.
@@ -115,6 +128,7 @@ public actor ClusterRun {
     for name in names { survey.observed[name] = nil }
     survey.failures.removeAll { $0.host.map(names.contains) ?? false }
     survey.failures += failures
+    note(unreachable: failures)
     await exclude(settings.spec.hosts.filter { names.contains($0.name) })
   }
 
@@ -198,6 +212,7 @@ public actor ClusterRun {
   ///
   /// - Throws: ``PluginError`` when a plugin cannot go on; ``RunFailure`` when a file on this machine cannot be read.
   public func plan(_ request: PlanRequest, survey: SurveyResult) async throws -> Plan {
+    let survey = try await lookingAtControlPlane(survey, for: request)
     var input = try await PlanPreparation(assessment).inputDespiteSilence(of: survey, for: request)
     input.hasSupply = settings.programSupply != nil
     if request.traits.installsPrograms, !hasInstalled {
@@ -218,6 +233,8 @@ public actor ClusterRun {
         plan = completed.plan(for: input)
       }
     }
+    StackedMembers(settings.spec.hosts + settings.otherHosts, survey.observed).protect(from: &plan)
+    if let plane = survey.controlPlane { plan.include(plane) }
     let diagnoses = input.hosts.compactMap { host in host.service.diagnosis.map { (host.host.name, $0) } }
     plan.diagnoses = Dictionary(diagnoses) { first, _ in first }
     return plan
@@ -247,6 +264,8 @@ public actor ClusterRun {
     _ plan: Plan, stop: StopSignal, overrides: [Stage.ID: StageOverride] = [:], after earlier: RunReport? = nil
   ) async -> RunReport {
     if plan.onlyInstalls { hasInstalled = true }
+    // The gate asks them, also for a plan that was saved.
+    await connectNodes()
     return await PlanExecution(
       plan: plan, settings: settings, sessions: session.sessions, stop: stop, overrides: overrides
     ).runConnectingStages(after: earlier)

@@ -8,7 +8,13 @@ extension ClusterRun.SurveyResult {
   public func refusal(
     toRescue spec: ClusterSpec, from host: String, snapshot: (String) -> String?
   ) -> RunFailure? {
-    unreachable(host) ?? unfinished(spec, snapshot) ?? quorum(spec) ?? withoutData(spec, host)
+    stacked(spec) ?? unreachable(host) ?? unfinished(spec, snapshot) ?? quorum(spec) ?? withoutData(spec, host)
+  }
+
+  private func stacked(_ spec: ClusterSpec) -> RunFailure? {
+    StackedMembers(spec.hosts, observed).refusals.first.map {
+      RunFailure(host: $0.host, code: $0.code, what: $0.what, why: $0.why, fix: $0.fix)
+    }
   }
 
   private func unreachable(_ host: String) -> RunFailure? {

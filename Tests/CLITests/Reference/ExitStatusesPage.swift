@@ -9,7 +9,8 @@ enum ExitStatusesPage {
 
   private static func meaning(of status: quorate.ExitStatus) -> String {
     switch status {
-    case .failed: "Something failed, or the cluster is not healthy."
+    case .failed:
+      "Something failed, the cluster or an API server is not healthy, or a change on the control plane is left open."
     case .changesDue: "Nothing failed, and there are differences. Only the commands below end like this."
     case .usage: "The command was typed wrongly."
     case .unreachable: "A host could not be reached."
@@ -53,6 +54,8 @@ enum ExitStatusesPage {
     | `quorate verify` | every file is right | a file is wrong, or a member does not serve | |
     | `quorate status`, `quorate health` | the cluster is healthy | it is not | it is, and its backups are older than you allow |
     | `quorate alarms` | no alarm is active | an alarm is active | |
+
+    The API servers of the [control-plane nodes](../operations/control-plane.md) count like members here.
 
     `certs check` ends with 69 only if nothing critical was found on the hosts that could be reached.
 

@@ -31,6 +31,19 @@ extension PrintedObject.Section {
       - why (text or null): Why it is not.
       - endpoint (text): Its URL for clients.
 
+      node of `status`, `health`, `diff`, `verify` and `plan`
+      A control-plane node that could be looked at.
+      - host
+      - link (text): How its API server uses the cluster: `direct`, or `balanced` through a load balancer. `elsewhere`: it has
+      another etcd. `detached`: it has none that answers. `none`: there is no API server.
+      - ready (true or false or null): Whether its API server is ready. Null: that is unknown.
+      - why (text or null): Why it is not known to be ready.
+      - endpoints (list of texts): The endpoints of etcd that it has.
+      - notMembers (list of texts): Those of them that are no members.
+      - unknownMembers (list of texts): The members that it does not know.
+      - ca (text): Which CA it trusts: the `cluster`'s, an `other` one; `missing` or `unknown`.
+      - certificateDays (whole number or null): How many days its client certificate is still valid.
+
       backup of `status` and `health`
       The last backup.
       - file (text or null): Its path, or its address in a store. Null: there is none, or nobody knows.

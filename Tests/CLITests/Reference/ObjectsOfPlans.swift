@@ -38,10 +38,11 @@ extension PrintedObject.Section {
       As `plan` above.
       \(keysOfPlan)
 
-      configuration-changed of `member add`, `member remove`, `member replace` and `upgrade`
+      configuration-changed of `member add`, `member remove`, `member replace`, `upgrade` and `export certs`
       The configuration file now says what the cluster is.
-      - hosts (list of texts): The hosts that it has now. `upgrade` has `version` instead.
+      - hosts (list of texts): The hosts that it has now. `upgrade` has `version` instead, `export certs` has `controlPlane`.
       - version (text): The version that it has now.
+      - controlPlane (list of texts): The control-plane nodes that it has now.
 
       summary of commands that change something
       The last line, if all went well.

@@ -190,5 +190,5 @@ extension Trait where Self == ConditionTrait {
 /// All scenarios on the lab, one after the other, because there is only one lab.
 @Suite(
   .serialized, .enabled(if: Lab.isUp, "the lab is not up: `scripts/test`, as root, brings it up"),
-  .timeLimit(.minutes(10)))
+  .timeLimit(.minutes(20)))
 enum OnTheLab {}

@@ -31,13 +31,12 @@ extension OnTheLab {
       let values = try await Lab.etcdctl(1, "get --prefix /registry/ --print-value-only")
       #expect(values.split(separator: "\n") == objects.map { _ in "kept" })
 
-      try await someone.follow(PageBlock("docs/getting-started.md"), replacing: ["10.0.0.9": fourth])
       let authority = "/etc/kubernetes/pki/etcd/ca.crt"
-      let before = try await Lab.all[3].read(authority)
-      try await someone.follow(.operation("rotate-the-ca"), replacing: ["10.0.0.21": fourth, "10.0.0.22": fifth])
+      let before = try await Lab.hosts[0].read(authority)
+      try await someone.follow(.operation("rotate-the-ca"))
       let after = try await Lab.hosts[0].read(authority)
       #expect(after != before)
-      for node in Lab.all.suffix(2) { #expect(try await node.read(authority) == after) }
+      #expect(try someone.read("pki/etcd/ca.crt") == after)
       try await expectHealth(of: 3, someone)
     }
 

@@ -78,6 +78,10 @@ extension ExplanationSubject {
       A member is not known by exactly one `https` URL with an IP address.
       fix: Give it such a URL with `etcdctl member update`. The error prints the command.
 
+      adopt.stacked
+      The member is kubeadm's own, on a control-plane node. Quorate looks at such a cluster and backs it up, and changes
+      nothing on its hosts.
+
       adopt.tokens
       The members were started with different cluster tokens. Only a cluster's first start reads the token, so nothing
       is broken.

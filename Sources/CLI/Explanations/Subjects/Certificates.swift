@@ -102,26 +102,6 @@ extension ExplanationSubject {
       Certificates have expired, and the cluster is down because of it.
       fix: Renew them first, with `quorate certs renew`.
 
-      control-plane.not-restarted
-      The kube-apiserver on this node is not a static pod, so Quorate does not restart it. It keeps using what it read
-      when it started.
-      fix: Restart it by hand when the error or warning says so. A rotation of the CA can stop after its first phase
-      for this, with `--until trust-both`.
-
-      control-plane.unknown
-      The configuration does not name the nodes of the control plane. Their kube-apiservers would be cut off when the
-      CA is replaced.
-      fix: Name them under `controlPlane`. Or stop after each phase, and bring them the new files with `quorate export
-      certs --to DIR`.
-
-      control-plane.unreachable
-      A node of the control plane could not be reached, so it is not restarted after the restore.
-      fix: When the restore is done, restart kube-apiserver, kube-controller-manager and kube-scheduler there.
-
-      control-plane.unseen
-      A node of the control plane could not be checked, and would be cut off when the CA is replaced.
-      fix: Make it reachable, or remove it from `controlPlane`.
-
       issuer.failed
       The issuer failed, or what it returned cannot be used.
       fix: Do what the error says, then run the same command again.

@@ -52,9 +52,9 @@ extension ExplanationSubject {
       fix: If nobody masked it on purpose, run `systemctl unmask kubelet.service`.
 
       host.kubernetes-node
-      The host is a node of a Kubernetes cluster. Its kubelet is in use, and Quorate would have to take it over.
-      fix: Use another host, or take this one out of its cluster first: with `kubeadm reset`, or with the uninstaller of
-      k3s or RKE2.
+      The host is a node of a Kubernetes cluster. Its kubelet is in use, and Quorate would have to take it over. If it
+      runs kubeadm's own (stacked) etcd, Quorate only looks at that and backs it up.
+      fix: Use another host. Take a node out of its cluster only if it has no member: `kubeadm reset` deletes etcd's data.
 
       host.no-client-pair
       The member cannot be asked, because the certificate or key that Quorate asks with cannot be read on the host.

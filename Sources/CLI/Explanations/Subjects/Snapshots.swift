@@ -86,6 +86,10 @@ extension ExplanationSubject {
       deleted.
       fix: Create that first, or put it back too, with another `--only`.
 
+      restore.new-ca
+      No host has the cluster's CA, so the restored cluster gets a new one. A snapshot holds no certificates.
+      fix: The nodes under `controlPlane` get the new files. Give them to other clients with `quorate export certs --to DIR`.
+
       restore.newer
       An object exists and differs from the one in the snapshot. It is left as it is, so that no newer data is lost.
       fix: To get the old one back, delete the object first. Then run the same command again. Do not delete a namespace, a
@@ -158,6 +162,10 @@ extension ExplanationSubject {
       restore.too-much
       So many objects cannot be put back one by one.
       fix: Select fewer at a time, or restore the whole cluster.
+
+      restore.tool
+      A host did not say whether its tool of etcd can raise the revision. Without that, clients that watch may miss changes.
+      fix: Mend the cause and run the restore again, or decide with `--bump-revision`.
 
       restore.unclaimed
       A PersistentVolume would come back without the claim that it was bound to. Kubernetes then runs the reclaim

@@ -3,7 +3,8 @@ struct Apply: Operation {
   static let goal = Goal.bootstrap
 
   static let stages: [StageKind] = [
-    .resuming, .service, .files, .founding, .hardening, .starting, .snapshot, .removing, .joining, .leaving, .update,
+    .resuming, .service, .files, .founding, .hardening, .starting, .snapshot, .removing, .joining, .controlPlane,
+    .leaving, .update, .oldEndpoints, .renewal,
   ]
 
   static func nothingToDo(in cluster: String, isPart: Bool) -> String {
@@ -12,6 +13,7 @@ struct Apply: Operation {
 
   var traits: OperationTraits {
     var traits = OperationTraits()
+    traits.pointsControlPlane = true
     traits.changesMembers = true
     traits.endsHealthy = true
     traits.installsPrograms = true

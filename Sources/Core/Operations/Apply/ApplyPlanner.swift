@@ -24,9 +24,13 @@ struct ApplyPlanner {
     // If an interrupted exchange has left the runtime down, this plan starts it, or puts the earlier one back.
     findings.removeAll { $0.subject == .host(.lacks) && input.isExchangingRuntime(on: $0.host) }
     // With a member of another cluster among them it would be a plan for another cluster.
-    let stages =
-      input.hosts.isEmpty || !input.identity.apart.isEmpty
-      ? [] : !resuming.isEmpty ? resuming : input.isFounded ? changing(parts, &right, &findings) : founding(parts)
+    var stages: [Stage] = []
+    if !input.hosts.isEmpty, input.identity.apart.isEmpty {
+      stages = !resuming.isEmpty ? resuming : input.isFounded ? changing(parts, &right, &findings) : founding(parts)
+      if resuming.isEmpty, input.isFounded, let nodes = ControlPlaneStages(input) {
+        stages = nodes.adding(to: stages, findings: &findings)
+      }
+    }
     return input.plan(
       for: .bootstrap, stages,
       findings: findings + input.missingKey(for: stages) + ExpiredCertificates(input: input).findings,

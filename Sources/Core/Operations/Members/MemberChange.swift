@@ -20,6 +20,7 @@ struct MemberChange {
   /// What runs must know of every such verb.
   static var traits: OperationTraits {
     var traits = OperationTraits()
+    traits.pointsControlPlane = true
     traits.changesMembers = true
     traits.needsCertificates = true
     // A host that is to stay must be there all the same: its manifest gets the new list of members.

@@ -13,10 +13,10 @@ struct RenewalPlanner {
     let parts = input.hosts.map { renewal(of: $0, right: &right[$0.host.name, default: []]) }
       .filter { !$0.orders.isEmpty || !$0.files.isEmpty }
     let due = parts.filter { trouble[$0.host.host.name] == nil }
-    let nodes = input.nodes.compactMap { node -> NodeRenewal? in
-      guard request.includes(node.node.name), request.includes(CertificateRole.apiserverEtcdClient) else { return nil }
-      return NodeRenewal(of: node, in: input, because: request.isUnconditional ? "requested" : nil)
+    let nodes = input.nodes.filter {
+      request.includes($0.node.name) && request.includes(CertificateRole.apiserverEtcdClient)
     }
+    .compactMap(update)
     let isBlind = isBlind
     if isBlind, !due.isEmpty {
       findings.append(
@@ -28,9 +28,8 @@ struct RenewalPlanner {
         ))
     }
     var stage = isBlind ? blindly(due) : gated(due)
-    stage.certificates += nodes.map(\.order)
-    stage.hosts += nodes.map(\.steps)
-    stage.keeping += nodes.map(\.keeping)
+    stage.add(nodes)
+    findings += input.controlPlane?.downtime(restarting: nodes.filter(\.needsRestart).map(\.host.name)) ?? []
     if resuming.isEmpty { findings += unreachableKey(for: stage, trouble) }
     let stages = !resuming.isEmpty ? resuming : stage.hosts.isEmpty ? [] : [stage]
     var plan = input.plan(for: RenewalRequest.goal, stages, findings: findings, alreadyRight: right)
@@ -42,6 +41,24 @@ struct RenewalPlanner {
       return trouble[host.name].flatMap { isRight ? nil : LeftOutStage(id: .renewal, hosts: [host.name], why: $0) }
     }
     return plan
+  }
+
+  /// A node's pair; and its CA file, because the pair is of no use beside another one. Nil: nothing is due there.
+  private func update(_ own: NodeInput) -> NodeUpdate? {
+    let (node, layout) = (input.controlPlane?[own.node.name], own.node.layout)
+    var update = NodeUpdate(own.node, own.observed)
+    update.renewal = NodeRenewal(of: own, because: request.isUnconditional ? "requested" : nil)
+    if node?.trust == .other || own.seen(layout.authorityCertificate).kind == .absent && node?.trust != .unknown {
+      update.trust(input.authority)
+    }
+    guard update.renewal != nil || update.authority != nil else { return nil }
+    guard own.observed.hasStaticAPIServer(layout) else { return update }
+    if update.needsRestart {
+      update.restart = NodeScript(own.node).restart(mustBeReady: node?.readiness == .ready)
+    } else if node?.readiness.isDown == true, node?.pairFault != nil, !own.observed.awaitsRestart(layout) {
+      update.restart = NodeScript(own.node).revive
+    }
+    return update
   }
 
   private var isBlind: Bool { ExpiredCertificates(input: input).stopCluster }

@@ -33,11 +33,7 @@ public struct RenewalRequest: Sendable, Codable, Hashable {
 extension RenewalRequest: Operation {
   static let goal = Goal.renew
 
-  static let stages: [StageKind] = [
-    .resuming,
-    StageKind(
-      .renewal, "Renew certificates", done: "renewed", .replacesPairsInUse, .keepsMembersRunning, .goesOnAfterFailure),
-  ]
+  static let stages: [StageKind] = [.resuming, .renewal]
 
   static func nothingToDo(in cluster: String, isPart: Bool) -> String {
     isPart ? "Nothing else to do." : "No certificate is due. To renew anyway: quorate certs renew all"

@@ -66,9 +66,12 @@ struct ResetPlanner {
       id: .reset, after: [],
       rollout: isWhole || isApart ? .together : .oneAtATime(gate: GateRule(acceptsDowntime: input.acceptsDowntime)),
       hosts: hosts)
-    let stages =
+    var stages =
       hosts.isEmpty || isRefused
       ? [] : changes ? SnapshotFirst(input: input).before([stage], findings: &findings) : [stage]
+    if !isWhole, !members.isEmpty, !stages.isEmpty, let nodes = ControlPlaneStages(input, without: names) {
+      stages = nodes.adding(to: stages, findings: &findings)
+    }
     var plan = input.plan(for: ResetRequest.goal, stages, findings: findings)
     plan.looksAtHealth = false
     return plan

@@ -15,13 +15,14 @@ public struct ResetRequest: Sendable, Codable, Hashable {
 /// `quorate reset`.
 extension ResetRequest: Operation {
   static let goal = Goal.reset
-  static let stages = [StageKind(.reset, "Remove etcd from the hosts", done: "removed")]
+  static let stages = [.controlPlane, StageKind(.reset, "Remove etcd from the hosts", done: "removed")]
   static let keepsData = false
 
   var traits: OperationTraits {
     var traits = OperationTraits()
     traits.allowsUnreachableHosts = hosts != nil
     traits.goesOnWithoutSilentHosts = true
+    traits.pointsControlPlane = hosts != nil
     traits.resetting = hosts ?? []
     traits.heedsRotation = false
     return traits

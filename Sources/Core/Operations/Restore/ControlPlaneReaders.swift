@@ -18,16 +18,18 @@ struct ControlPlaneReaders: Sendable {
 
 extension [ControlPlaneReaders] {
   /// Adds the control plane's nodes to the stages that stop the members and start them again.
-  func restarting(in stages: [Stage], startingIn start: Stage.ID) -> [Stage] {
+  ///
+  /// - Parameter start: Nil: they have a stage of their own for that.
+  func restarting(in stages: [Stage], startingIn start: Stage.ID?) -> [Stage] {
     let stops = stages.contains { $0.id == .stopping }
     let nodes = filter { stops ? $0.areStaticPods : $0.areStopped }.map(\.node)
     guard !nodes.isEmpty else { return stages }
     return stages.map { stage in
       var stage = stage
       if stage.id == .stopping {
-        stage.hosts += nodes.map { HostSteps(host: $0.name, steps: [.run(ControlPlaneNode.stopReaders($0))]) }
+        stage.hosts += nodes.map { HostSteps(host: $0.name, steps: [.run(NodeScript($0).stop)]) }
       } else if stage.id == start {
-        stage.hosts += nodes.map { HostSteps(host: $0.name, steps: [.run(ControlPlaneNode.startReaders($0))]) }
+        stage.hosts += nodes.map { HostSteps(host: $0.name, steps: [.run(NodeScript($0).start)]) }
       }
       return stage
     }
@@ -35,16 +37,28 @@ extension [ControlPlaneReaders] {
 }
 
 extension RestorePlanner {
+  /// That it is not known whether the revision can be raised. Going on without that would be a decision of the user's.
+  private var unknownTools: [Finding] {
+    (request.unknownTools ?? [:]).sorted { $0.key < $1.key }.map { host, why in
+      Finding(
+        .error, code: "restore.tool", host: host,
+        what: "cannot tell whether etcd's tool on \(host) can raise the revision",
+        why: why, fix: "mend that and run the same command again; or decide it yourself with --bump-revision")
+    }
+  }
+
   /// What clients notice of a lower revision, and what must be restarted for it.
   var clientFindings: [Finding] {
     guard request.raisesRevision == true || request.restartsControlPlane == true else { return [] }
-    let unaware = input.readers.filter { !$0.areStaticPods }.map { reader in
-      Finding(
-        .warning, code: "control-plane.not-restarted", host: reader.node.name,
-        what: "the control plane on \(reader.node.name) is not restarted",
-        why: "its static pods are not in \(reader.node.layout.manifestsFolder)",
-        fix: "restart kube-apiserver, controllers and scheduler there when the restore is done")
-    }
+    let unaware =
+      unknownTools
+      + input.readers.filter { !$0.areStaticPods }.map { reader in
+        Finding(
+          .warning, code: "control-plane.not-restarted", host: reader.node.name,
+          what: "the control plane on \(reader.node.name) is not restarted",
+          why: "its static pods are not in \(reader.node.layout.manifestsFolder)",
+          fix: "restart kube-apiserver, controllers and scheduler there when the restore is done")
+      }
     if let bump = request.bumpRevision {
       return unaware + [
         Finding(

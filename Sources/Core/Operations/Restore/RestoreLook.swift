@@ -14,47 +14,37 @@ extension RestoreRequest {
     let inputs = Dictionary(input.hosts.map { ($0.host.name, $0) }) { $1 }
     let answers = await forEachHost(input.hosts.map(\.host)) {
       [sessions = assessment.sessions] host -> Result<String?, RunFailure> in
-      guard let session = sessions[host.name], let own = inputs[host.name] else { return .success(nil) }
+      guard let session = sessions[host.name], let own = inputs[host.name] else {
+        return .failure(RunFailure.notConnected(host))
+      }
       let look = Survey([.command(id: "tool", RestoreScript.looking("tool", host.layout, own.toolArguments))])
-      let seen = try? await look.observe(session, toolkit: toolkit, wallClock: clock)
-      let tool = seen?.answers.output("tool")?.trimmed
-      return .success(tool == "raises" ? nil : "\(tool ?? "no tool of etcd") on \(host.name)")
+      do {
+        let answer = try await look.observe(session, toolkit: toolkit, wallClock: clock).answers.command("tool")
+        let said = answer?.output.trimmed ?? ""
+        guard answer?.status == 0, !said.isEmpty else {
+          throw RunFailure(
+            host: host.name, code: "restore.tool", what: "cannot ask etcd's tool",
+            why: said.isEmpty ? "it did not answer within a minute" : said)
+        }
+        return .success(said == "raises" ? nil : "\(said) on \(host.name)")
+      } catch { return .failure(RunFailure(error, doing: "ask etcd's tool on", host: host)) }
     }
-    request.cannotRaise = answers.compactMap { try? $0.get() }
-    if request.cannotRaise == [] { request.bumpRevision = RestoreRequest.usualBump }
+    request.unknownTools = Dictionary(answers.failures().map { ($0.host ?? "", $0.why) }) { $1 }
+    request.cannotRaise = answers.compactMap { if case .success(let tool) = $0 { tool } else { nil } }
+    if request.cannotRaise == [], answers.failures().isEmpty { request.bumpRevision = RestoreRequest.usualBump }
     return request
   }
 }
 
 extension PlanInput {
-  /// Connects to the control plane's nodes and sees what there is to restart. One that cannot be reached keeps no cluster from
-  /// being restored.
-  mutating func lookAtControlPlane(by run: ClusterRun) async throws {
-    let (settings, session) = (await run.settings, run.session)
-    let nodes = settings.spec.controlPlane
-    let new = nodes.filter { session.sessions[$0.name] == nil }
-    var failures = await run.connect(to: new)
-    let sessions = session.sessions
-    let reached = new.filter { sessions[$0.name] != nil }
-    if session.isLocked, !reached.isEmpty { failures += try await run.lock(reached.map(\.name), leavingOut: true) }
-    let (toolkit, clock) = (settings.toolkit, settings.wallClock)
-    let able = nodes.filter { node in sessions[node.name] != nil && !failures.contains { $0.host == node.name } }
-    let looked = await forEachHost(able) { node -> Result<ProbeAnswers, RunFailure> in
-      guard let session = sessions[node.name] else { return .failure(RunFailure.notConnected(node)) }
-      do {
-        let look = Survey(ControlPlaneNode.readerPaths(node.layout).map { .file(path: $0, limit: 0) })
-        return .success(try await look.observe(session, toolkit: toolkit, wallClock: clock).answers)
-      } catch { return .failure(RunFailure(error, doing: "look at", host: node)) }
+  /// Takes the control plane's nodes into a restore. One that cannot be reached keeps no cluster from being restored, and one
+  /// with another etcd is left alone.
+  mutating func includeControlPlane() {
+    for node in controlPlane?.nodes ?? [] where node.link != .elsewhere {
+      readers.append(ControlPlaneReaders(node: node.host, answers: node.observed.answers))
+      otherHosts.append(node.host)
     }
-    for (node, answer) in zip(able, looked) {
-      switch answer {
-      case .success(let answers):
-        readers.append(ControlPlaneReaders(node: node, answers: answers))
-        otherHosts.append(node)
-      case .failure(let failure): failures.append(failure)
-      }
-    }
-    findings += failures.map { failure in
+    findings += (controlPlane?.failures ?? []).map { failure in
       Finding(
         .warning, code: "control-plane.unreachable", host: failure.host,
         what: "the control plane on \(failure.host ?? "a node") is not restarted",

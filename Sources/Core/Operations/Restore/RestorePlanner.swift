@@ -72,8 +72,11 @@ struct RestorePlanner {
     add(.preparing) { preparing($0, id) }
     add(.stopping) { part in part.host.service.stop.map(Step.execute) }
     add(.restoring) { restoring($0, id) }
+    let nodes = RestoredControlPlane(input: input)
+    if let stage = nodes.stage(after: stages.map(\.id)) { stages.append(stage) }
     add(.finishing) { finishing($0, id) }
-    stages = input.readers.restarting(in: stages, startingIn: .restoring)
+    stages = input.readers.restarting(in: stages, startingIn: nil)
+    findings += nodes.findings
     findings += input.missingKey(for: stages).map { finding in
       var finding = finding
       finding.fix =

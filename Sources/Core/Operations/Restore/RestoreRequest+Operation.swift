@@ -7,7 +7,7 @@ extension RestoreRequest: Operation {
     StageKind(.preparing, "Restore the snapshot next to the data", done: "restored next to the data"), .stopping,
     StageKind(
       .restoring, "Swap in the restored data, and start all members together", done: "restored, healthy",
-      onNode: "control plane is starting again", .exchangesData),
+      .exchangesData), .controlPlane,
     StageKind(.finishing, "Compare the members, and clean up", done: "cleaned up"),
   ]
 
@@ -19,6 +19,7 @@ extension RestoreRequest: Operation {
 
   var traits: OperationTraits {
     var traits = OperationTraits()
+    traits.pointsControlPlane = true
     traits.makesMissingPairs = true
     traits.installsPrograms = true
     traits.losesData = true
@@ -41,7 +42,7 @@ extension RestoreRequest: Operation {
 
   func completed(by run: ClusterRun, _ cluster: inout PlanInput) async throws -> any Operation {
     guard !cluster.hosts.isEmpty else { return self }
-    if restartsControlPlane == true { try await cluster.lookAtControlPlane(by: run) }
+    if restartsControlPlane == true { cluster.includeControlPlane() }
     return await raising(on: cluster, by: run.assessment)
   }
 

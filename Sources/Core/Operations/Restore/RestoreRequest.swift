@@ -18,6 +18,8 @@ public struct RestoreRequest: Sendable, Codable, Hashable {
   public var restartsControlPlane: Bool?
   /// The tools that cannot raise the revision, if they were asked.
   var cannotRaise: [String]?
+  /// Why hosts could not say that, by their names.
+  var unknownTools: [String: String]?
 
   /// By how much the revision is usually raised: more than a cluster writes in a week (etcd.io, "Disaster recovery").
   public static let usualBump: Int64 = 1_000_000_000

@@ -13,6 +13,7 @@ struct UndoRestore: Operation {
 
   var traits: OperationTraits {
     var traits = OperationTraits()
+    traits.pointsControlPlane = true
     traits.losesData = true
     traits.isSettled = false
     traits.renewalWindowSeconds = 0
@@ -31,7 +32,7 @@ struct UndoRestore: Operation {
 
   func completed(by run: ClusterRun, _ cluster: inout PlanInput) async throws -> any Operation {
     if cluster.hosts.contains(where: { $0.observed.restore($0.host.layout) != nil }) {
-      try await cluster.lookAtControlPlane(by: run)
+      cluster.includeControlPlane()
     }
     return self
   }

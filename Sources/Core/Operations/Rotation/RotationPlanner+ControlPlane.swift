@@ -2,50 +2,18 @@
 extension RotationPlanner {
   /// A file of CAs on a node, and a kube-apiserver that takes it.
   ///
-  /// An interruption between the two leaves a mark, which tells the next run that the restart is missing.
-  ///
   /// - Parameters:
   ///   - writes: Whether the file is another one than it should be.
   ///   - earlier: What an earlier stage of the same plan does there; nil: nothing.
+  ///   - renewal: The pair that it gets at the same time.
   func trusting(
     _ input: NodeInput, _ content: DesiredFile.Content, writes: Bool = true, after earlier: HostSteps? = nil,
-    _ reason: String
+    with renewal: NodeRenewal? = nil, _ reason: String
   ) -> HostSteps {
-    let layout = input.node.layout
-    let isPlanned = earlier?.writesFiles == true
-    let planned = ObservedFile(kind: .regular, mode: 0o644, fingerprint: ObservedFile.planned)
-    let marked = earlier != nil ? .absent : input.seen(ControlPlaneNode.restartMark(layout))
-    let marks = writes && ControlPlaneNode.isStaticPod(input)
-    var steps = input.missingFolders
-    if marks {
-      if input.seen(layout.quorateFolder).kind == .absent {
-        steps.append(.makeFolder(path: layout.quorateFolder, mode: 0o700, owner: nil))
-      }
-      steps.append(
-        .write(
-          FileChange(
-            file: DesiredFile(
-              path: ControlPlaneNode.restartMark(layout), mode: 0o600,
-              content: .bytes(Array("ca.crt is newer than the kube-apiserver\n".utf8))), seen: marked,
-            reasons: ["until the kube-apiserver has read ca.crt"])))
-    }
-    if writes {
-      let seen = input.seen(layout.authorityCertificate)
-      steps.append(
-        .write(
-          FileChange(
-            file: DesiredFile(
-              path: layout.authorityCertificate, mode: 0o644, owner: seen.kind == .regular ? seen.owner : nil,
-              content: content), seen: isPlanned ? planned : seen, reasons: [reason])))
-    }
-    steps.append(.execute(ControlPlaneNode.restart(input.node)))
-    if marks || marked.kind != .absent {
-      steps.append(
-        .remove(
-          path: ControlPlaneNode.restartMark(layout), seen: marks ? planned : marked,
-          reasons: ["the kube-apiserver has read ca.crt"]))
-    }
-    return HostSteps(host: input.node.name, steps: steps)
+    var update = NodeUpdate(input.node, input.observed)
+    if writes { update.authority = (content, reason) }
+    (update.renewal, update.earlier, update.restart) = (renewal, earlier, NodeScript(input.node).restart())
+    return update.steps
   }
 
   /// Kube-apiservers that need other CAs and are not static pods: they are not restarted, and keep those that they
@@ -53,8 +21,13 @@ extension RotationPlanner {
   ///
   /// - Parameter stages: The phases that the run would carry out.
   func unrestarted(in stages: [Stage]) -> [Finding] {
-    input.nodes.filter { !ControlPlaneNode.isStaticPod($0) }.compactMap { input in
-      let restart = Step.execute(ControlPlaneNode.restart(input.node))
+    // Before `kubeadm init` there is nothing to restart.
+    let plane = input.controlPlane
+    let nodes = input.nodes.filter {
+      plane?.use?.holdsObjects != false || plane?[$0.node.name]?.link != APIServerNode.Link.none
+    }
+    return nodes.filter { !$0.observed.hasStaticAPIServer($0.node.layout) }.compactMap { input in
+      let restart = Step.execute(NodeScript(input.node).restart())
       let own = stages.filter { stage in
         stage.hosts.contains { $0.host == input.node.name && $0.steps.contains(restart) }
       }
@@ -78,10 +51,12 @@ extension RotationPlanner {
   func unknownControlPlane(cutsOff: Bool) -> Finding? {
     guard input.spec.controlPlane.isEmpty, input.spec.apiserverClient != .none else { return nil }
     let isServed = input.servesControlPlane
+    let addresses = (input.controlPlane?.unknownAPIServers() ?? []).map(\.description).joined(separator: ", ")
     return Finding(
       cutsOff && isServed ? .error : .warning, code: "control-plane.unknown",
-      what: isServed
+      what: isServed && (input.controlPlane == nil || input.controlPlane?.use != nil)
         ? "a control plane keeps its objects in this cluster, and the configuration names no control-plane nodes"
+          + (addresses.isEmpty ? "" : "; its API servers are at \(addresses)")
         : "the configuration names no control-plane nodes",
       why: "kube-apiservers that trust only the old CA are cut off once the new CA issues the certificates",
       fix:

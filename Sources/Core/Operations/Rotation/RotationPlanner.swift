@@ -34,6 +34,8 @@ struct RotationPlanner {
       add(trustOne(rotation), .trustNew)
     }
     findings += unrestarted(in: stages)
+    let restarted = stages.filter { $0.id != .reissue }.flatMap(\.hosts).map(\.host)
+    findings += input.controlPlane?.downtime(restarting: restarted) ?? []
     add(settle(rotation), .trustNew)
     if request.undoes, input.hosts.contains(where: { host in host.pairs.contains { !$0.renewal.isEmpty } }),
       rotation.oldKey == nil
@@ -70,7 +72,7 @@ struct RotationPlanner {
     let content: DesiredFile.Content =
       rotation.new.map { .bytes($0.certificate) } ?? .slot(Slot.authorityCertificate)
     let parts = pairParts()
-    let nodes = input.nodes.map { node in (node, NodeRenewal(of: node, in: input)) }
+    let nodes = input.nodes.map { node in (node, NodeRenewal(of: node)) }
     let hosts =
       parts.map { part -> HostSteps in
         let host = part.host
@@ -85,10 +87,7 @@ struct RotationPlanner {
           host: own.host,
           steps: steps + part.awaitServed + part.leftovers)
       }
-      + nodes.map { node, renewal in
-        let own = trusting(node, content, "trust only the new CA")
-        return HostSteps(host: own.host, steps: (renewal?.steps.steps ?? []) + own.steps)
-      }
+      + nodes.map { node, renewal in trusting(node, content, with: renewal, "trust only the new CA") }
     var stage = Stage(
       id: .trustNew, after: [], rollout: .together,
       certificates: parts.flatMap(\.orders) + nodes.compactMap(\.1?.order), hosts: hosts)
@@ -116,7 +115,7 @@ struct RotationPlanner {
       }
       + input.nodes.compactMap { node -> HostSteps? in
         let trusts = rotation.new != nil && Set(rotation.trusted[node.node.name] ?? []) == wanted
-        guard !trusts || ControlPlaneNode.awaitsRestart(node) else { return nil }
+        guard !trusts || node.awaitsRestart else { return nil }
         return trusting(node, content, writes: !trusts, "trust both CAs")
       }
     return hosts.isEmpty ? nil : Stage(id: .trustBoth, after: [], rollout: .oneAtATime(gate: input.gate), hosts: hosts)
@@ -155,18 +154,23 @@ struct RotationPlanner {
     var gate = input.gate
     gate.disturbs = false
     let parts = pairParts().filter { !$0.orders.isEmpty }
-    let nodes = input.nodes.compactMap { NodeRenewal(of: $0, in: input) }
+    let nodes = input.nodes.compactMap { node -> NodeUpdate? in
+      var update = NodeUpdate(node.node, node.observed)
+      update.renewal = NodeRenewal(of: node)
+      return update.renewal == nil ? nil : update
+    }
     guard !parts.isEmpty || !nodes.isEmpty else { return nil }
     var stage = Stage(
       id: .reissue, after: [], rollout: .oneAtATime(gate: gate),
-      certificates: parts.flatMap(\.orders) + nodes.map(\.order),
+      certificates: parts.flatMap(\.orders),
       hosts: parts.map { part in
         HostSteps(
           part,
           part.files + [.awaitHealth(endpoint: part.host.host.metricsEndpoint, seconds: 180, restarted: false)]
             + part.awaitServed + part.leftovers)
-      } + nodes.map(\.steps))
-    stage.keeping = parts.keeping + nodes.map(\.keeping)
+      })
+    stage.keeping = parts.keeping
+    stage.add(nodes)
     return stage
   }
 
@@ -186,7 +190,7 @@ struct RotationPlanner {
       }
       + input.nodes.compactMap { node -> HostSteps? in
         let trusts = target != nil && rotation.trusted[node.node.name] == target.map { [$0.fingerprint] }
-        guard !trusts || ControlPlaneNode.awaitsRestart(node) else { return nil }
+        guard !trusts || node.awaitsRestart else { return nil }
         return trusting(
           node, content, writes: !trusts, after: first?.hosts.first { $0.host == node.node.name },
           "trust only \(target?.name ?? "the new CA")")
@@ -298,7 +302,7 @@ struct RotationPlanner {
           why: "without it nothing more can be issued", fix: "undo the rotation: quorate certs rotate-ca --undo"))
     }
     if request.begins, !request.undoes, !rotation.isUnderWay, input.spec.authority.keyAt != .firstHost,
-      rotation.new != nil, input.staleTrust.isEmpty, !input.nodes.contains(where: ControlPlaneNode.awaitsRestart)
+      rotation.new != nil, input.staleTrust.isEmpty, !input.nodes.contains(where: \.awaitsRestart)
     {
       findings.append(
         Finding(

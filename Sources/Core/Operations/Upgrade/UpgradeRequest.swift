@@ -18,10 +18,11 @@ public struct UpgradeRequest: Sendable, Codable, Hashable {
 /// `quorate upgrade`.
 extension UpgradeRequest: Operation {
   static let goal = Goal.upgrade
-  static let stages: [StageKind] = [.snapshot, .resuming, .starting, .update]
+  static let stages: [StageKind] = [.snapshot, .resuming, .starting, .controlPlane, .update, .renewal]
 
   var traits: OperationTraits {
     var traits = OperationTraits()
+    traits.pointsControlPlane = true
     traits.exchangesPrograms = true
     traits.looksForNewerPrograms = true
     return traits

@@ -1,13 +1,16 @@
 /// A kube-apiserver's client pair that is replaced on a control-plane node.
 struct NodeRenewal {
   var order: CertificateOrder
-  var steps: HostSteps
+  /// The key and the certificate, in this order.
+  var writes: [Step]
+  /// What removes the files of an earlier request afterwards.
+  var leftovers: [Step]
   /// What is kept there if the issuer does not answer at once.
   var keeping: HostSteps
 
   /// - Parameter reason: Why it is replaced although nothing is wrong with it; nil: it is not then.
   /// - Returns: Nil if it need not be replaced.
-  init?(of input: NodeInput, in cluster: PlanInput, because reason: String? = nil) {
+  init?(of input: NodeInput, because reason: String? = nil) {
     var reasons = input.pair.renewal
     if reasons.isEmpty, let reason { reasons = [reason] }
     guard !reasons.isEmpty else { return nil }
@@ -18,7 +21,7 @@ struct NodeRenewal {
       (layout.key(role), order.keySlot, CertificateRole.keyMode),
       (layout.certificate(role), order.certificateSlot, CertificateRole.certificateMode),
     ]
-    let writes = files.map { file -> Step in
+    writes = files.map { file -> Step in
       let seen = input.seen(file.path)
       return .write(
         FileChange(
@@ -27,18 +30,8 @@ struct NodeRenewal {
             content: .slot(file.slot)), seen: seen, isSecret: file.mode == CertificateRole.keyMode,
           seenKey: input.observed.keyFingerprints[file.path] ?? nil, reasons: reasons))
     }
-    var authority: [Step] = []
-    if input.seen(layout.authorityCertificate).kind == .absent, let certificate = cluster.authority.certificate {
-      authority = [
-        .write(
-          FileChange(
-            file: DesiredFile(path: layout.authorityCertificate, mode: 0o644, content: .bytes(certificate)),
-            seen: .absent))
-      ]
-    }
     let waiting = Self.waiting(input, order)
-    steps = HostSteps(
-      host: input.node.name, steps: input.missingFolders + authority + writes + waiting.leftovers)
+    leftovers = waiting.leftovers
     keeping = HostSteps(host: input.node.name, steps: waiting.keeping)
   }
 
@@ -64,14 +57,5 @@ struct NodeRenewal {
         reasons: [order.pending == nil ? "out of date" : "when the certificate is in place"])
     }
     return (folders + writes, leftovers)
-  }
-}
-
-extension NodeInput {
-  /// What makes the missing folders for its files.
-  var missingFolders: [Step] {
-    let layout = node.layout
-    return [layout.kubernetesFolder, layout.pkiFolder, layout.etcdPKIFolder].filter { seen($0).kind == .absent }
-      .map { .makeFolder(path: $0, mode: 0o755, owner: nil) }
   }
 }
