@@ -47,9 +47,15 @@ import Testing
     #expect(text.hasSuffix("- {name: cp0, address: 'fd00::21', ssh: {host: cp.example.com, user: ubuntu}}\n"))
   }
 
-  @Test func `An environment with hosts of its own gets the node, and no other`() throws {
+  @Test func `An environment with hosts of its own has nodes of its own`() throws {
     let test = "environments:\n  test:\n    replace: [hosts]\n    hosts: [{name: test0, address: 10.1.0.6}]\n"
     let text = try edited(head + hosts + test, environment: "test")
     #expect(load(Array(text.utf8), nil).spec?.controlPlane == [])
+
+    let inSpec = try edited(head + hosts + test)
+    #expect(load(Array(inSpec.utf8), "test").spec?.controlPlane == [])
+    let inBoth = try edited(inSpec, name: "test-cp", at: "10.1.0.21", environment: "test")
+    #expect(load(Array(inBoth.utf8), "test").spec?.controlPlane.map(\.name) == ["test-cp"])
+    #expect(load(Array(inBoth.utf8), nil).spec?.controlPlane.map(\.name) == ["master-1"])
   }
 }

@@ -115,6 +115,7 @@ import Testing
   func `An API server with another etcd is never turned to this one`(_ node: Node) {
     let inputs = Inputs(nodes: [node])
     #expect(inputs.plan().isEmpty && codes(inputs.plane.findings) == ["control-plane.other-etcd"])
+    #expect(inputs.plane.nodes[0].isSomebodyElses)
     let restoring = restore(inputs)
     #expect(!restoring.isEmpty && restoring.steps(for: "cp0").isEmpty)
   }
@@ -154,7 +155,7 @@ import Testing
     let moved = new.replacing(":2379", with: ":12379")
     let plan = inputs.plan()
     #expect(plan.text(at: manifest, on: "cp0") == Inputs.manifest("\(moved),\(new)"))
-    #expect(plan.text(at: manifest, on: "cp0", in: .oldEndpoints) == Inputs.manifest(moved))
+    #expect(plan.text(at: manifest, on: "cp0", in: .reconnecting) == Inputs.manifest(moved))
   }
 
   @Test func `apply renews a node's certificate that is due, last and without a restart`() {
@@ -169,6 +170,29 @@ import Testing
     let plan = inputs.plan(.renew(RenewalRequest()))
     #expect(plan.text(at: layout.authorityCertificate, on: "cp0", in: .renewal) == "ca")
     #expect(plan.verbs(on: "cp0", in: .renewal) == ["restart always must"])
+  }
+
+  @Test func `A renewal that was killed before the restart is finished by the next one`() {
+    let plan = Inputs(nodes: [Node(paths: [ControlPlaneNode.restartMark(layout)])]).plan(.renew(RenewalRequest()))
+    #expect(plan.verbs(on: "cp0", in: .renewal) == ["restart always must"])
+    #expect(codes(plan.findings) == ["control-plane.downtime"])
+  }
+
+  @Test func `Without a quorum, a restart of the API servers does not hide the members' faults`() {
+    #expect(Inputs(nodes: [Node(state: "not-ready")], down: ["b", "c"]).plan().isEmpty)
+  }
+
+  @Test func `An API server behind a proxy on its own node is known by its lease`() {
+    let use = KubernetesUse(keys: [Array("/registry/masterleases/10.0.0.21".utf8)])
+    let proxied = Node(endpoints: "https://127.0.0.1:2379")
+    #expect(Inputs(nodes: [proxied, proxied], use: use).plane.nodes.map(\.link) == [.balanced, .elsewhere])
+  }
+
+  @Test func `A node whose readiness is unknown must come back, and the result says that it was not seen`() {
+    let inputs = Inputs(nodes: [Node(endpoints: old, state: "unknown there is no curl")])
+    let plan = inputs.plan()
+    #expect(plan.verbs(on: "cp0").contains("restart always must \(new)"))
+    #expect(inputs.plane.verdict(after: plan, of: .bootstrap).map(\.code).contains("control-plane.unseen"))
   }
 
   @Test func `The gate counts only the members that an API server knows and reaches`() throws {

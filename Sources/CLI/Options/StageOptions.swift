@@ -62,8 +62,9 @@ struct StageOptions: ParsableArguments {
           fix: "choose other parts: \(pipeline.parts.map(\.name).joined(separator: ", "))"), now: "nothing was done")
       throw ExitStatus.usage.code
     }
-    if let unknown = selection.hosts?.first(where: { host in !spec.hosts.contains { $0.name == host } }) {
-      throw refuse("there is no host `\(unknown)`", unknown, known: spec.hosts.map(\.name))
+    let names = (spec.hosts + spec.controlPlane).map(\.name)
+    if let unknown = selection.hosts?.first(where: { !names.contains($0) }) {
+      throw refuse("there is no host `\(unknown)`", unknown, known: names)
     }
     return selection
   }

@@ -109,7 +109,11 @@ extension PlanApplication {
       return (ExitStatus(of: failures.map(\.code)).code, "")
     }
     let ready = plane.nodes.count { $0.usesCluster && $0.readiness == .ready }
-    return (nil, ready == 0 ? "" : ready == 1 ? " The API server is ready." : " \(ready) API servers are ready.")
+    let text = ready == 0 ? "" : ready == 1 ? " The API server is ready." : " \(ready) API servers are ready."
+    let isOpen = plane.unknown() != nil && plan.stages.contains { $0.id.changesMembers }
+    return (
+      nil, text + (isOpen ? " Left open: the endpoints of API servers that the configuration does not name." : "")
+    )
   }
 
   /// Reports hosts that could not be looked at again.

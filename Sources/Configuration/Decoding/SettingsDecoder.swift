@@ -86,8 +86,12 @@ struct SettingsDecoder {
         if let near = unknownKey(entry, in: object, at: path) { meant.insert(near) }
         continue
       }
-      guard !entry.value.isNull else { continue }
       let inner = ConfigurationPositions.path(path, key.name)
+      guard !entry.value.isNull else {
+        // In an environment, it removes the key.
+        if mode == .overlay { positions.set(inner, value: entry.place, key: entry.keyPosition) }
+        continue
+      }
       let isSecretAround = isSecret
       isSecret = isSecretAround || key.isSecret
       values[key.name] = decode(

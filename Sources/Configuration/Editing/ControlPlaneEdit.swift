@@ -2,8 +2,8 @@ package import QuorateCore
 
 /// Control-plane nodes added to a configuration's text, which leaves everything else as it is, comments too.
 ///
-/// They go where the hosts are: if an environment has its own hosts, it has its own nodes. What comes of it is to be loaded:
-/// that alone says whether it is a configuration.
+/// They go where the hosts are. An environment that replaces the hosts is another cluster, and must not inherit them: it gets
+/// `controlPlane: null`. What comes of it is to be loaded: that alone says whether it is a configuration.
 package struct ControlPlaneEdit: Sendable {
   /// The nodes that the configuration will have in addition.
   package private(set) var nodes: [HostSpec] = []
@@ -49,24 +49,49 @@ package struct ControlPlaneEdit: Sendable {
     guard let hosts = loaded.positions.keys["spec.hosts"], let indent = Self.indent(of: hosts, in: lines) else {
       return nil
     }
+    let keys = { (name: String, key: String) in
+      loaded.positions.keys[ConfigurationPositions.path(ConfigurationPositions.path("environments", name), key)]
+    }
+    let own = loaded.environments.first { keys($0, "hosts") == hosts }
+    var insertions: [(line: Int, text: [String])] = []
     let margin = String(repeating: " ", count: indent)
     if let key = loaded.positions.keys["spec.controlPlane"], Self.indent(of: key, in: lines) == indent {
       let (line, block) = (lines[key.line - 1], key.line..<Self.end(ofKeyAt: key.line - 1, indent, in: lines))
+      let value = line.prefix { $0 != "#" }
       if let item = lines[block].first(where: { $0.drop { $0 == " " }.hasPrefix("-") }) {
-        lines.insert(contentsOf: entries.map { item.prefix { $0 == " " } + "- " + $0 }, at: block.upperBound)
-      } else if let close = line.prefix(while: { $0 != "#" }).lastIndex(of: "]") {
+        insertions.append((block.upperBound, entries.map { item.prefix { $0 == " " } + "- " + $0 }))
+      } else if let close = value.lastIndex(of: "]") {
         let isEmpty = line[..<close].last { $0 != " " } == "["
         lines[key.line - 1] = line[..<close] + (isEmpty ? "" : ", ") + entries.joined(separator: ", ") + line[close...]
       } else {
         return nil
       }
+    } else if let null = own.flatMap({ keys($0, "controlPlane") }) {
+      // An environment that had none gets its own, which must replace those of `spec`.
+      let replace = own.flatMap { keys($0, "replace") }
+      guard let replace, lines[null.line - 1] == margin + Self.none, lines[replace.line - 1].contains("[hosts]") else {
+        return nil
+      }
+      lines[replace.line - 1].replace("[hosts]", with: "[hosts, controlPlane]")
+      lines[null.line - 1] = margin + "controlPlane:"
+      insertions.append((null.line, entries.map { margin + "  - " + $0 }))
     } else {
-      lines.insert(
-        contentsOf: [margin + "controlPlane:"] + entries.map { margin + "  - " + $0 },
-        at: Self.end(ofKeyAt: hosts.line - 1, indent, in: lines))
+      insertions.append(
+        (
+          Self.end(ofKeyAt: hosts.line - 1, indent, in: lines),
+          [margin + "controlPlane:"] + entries.map { margin + "  - " + $0 }
+        ))
     }
+    for name in loaded.environments where own == nil && keys(name, "controlPlane") == nil {
+      guard let replace = keys(name, "replace") else { continue }
+      guard let indent = Self.indent(of: replace, in: lines) else { return nil }
+      insertions.append((replace.line - 1, [String(repeating: " ", count: indent) + Self.none]))
+    }
+    for (line, text) in insertions.sorted(by: { $0.line > $1.line }) { lines.insert(contentsOf: text, at: line) }
     return Array(lines.joined(separator: file.end).utf8)
   }
+
+  private static let none = "controlPlane: null  # not the nodes of `spec`"
 
   /// How far a key is indented; nil if it does not begin its line.
   private static func indent(of key: SourcePosition, in lines: [String]) -> Int? {

@@ -6,7 +6,7 @@ package struct APIServerNode: Sendable {
     case none
     /// It names the members.
     case direct
-    /// It reaches them through a load balancer.
+    /// It reaches them through a load balancer or a proxy.
     case balanced
     /// It keeps its objects in another etcd.
     case elsewhere
@@ -74,7 +74,8 @@ package struct APIServerNode: Sendable {
     self.trust = trust
     (certificateEnd, pairFault) = hasUsualPaths ? Self.pair(on: observed, layout, terms) : (nil, nil)
 
-    let link = Self.link(endpoints, flags, sight, trust, terms)
+    let isListed = terms.use?.apiServers.contains { Self.has($0, host, flags) } == true
+    let link = Self.link(endpoints, flags, sight, trust, isListed: isListed, terms)
     self.link = link
     let lists = link == .direct || link == .detached ? [endpoints] + [manifest?.endpoints].compactMap(\.self) : []
     strangers = lists.joined().reduce(into: []) { found, url in
@@ -103,20 +104,26 @@ package struct APIServerNode: Sendable {
   package var awaitsRestart: Bool { observed.awaitsRestart(host.layout) }
 
   /// Whether giving it the cluster's CA and a new pair would take it away from another etcd.
-  var isSomebodyElses: Bool { (link == .elsewhere || link == .detached) && trust != .cluster }
+  var isSomebodyElses: Bool { link == .elsewhere || link == .detached && trust != .cluster }
 
   /// Whether an API server with this address is this node's.
-  func has(_ address: IPAddress) -> Bool {
+  func has(_ address: IPAddress) -> Bool { Self.has(address, host, flags) }
+
+  private static func has(_ address: IPAddress, _ host: HostSpec, _ flags: [String: String]) -> Bool {
     host.address == address || flags["advertise-address"].flatMap { IPAddress($0) } == address
   }
 
+  /// - Parameter isListed: Whether the cluster has the lease of an API server at the node's address.
   private static func link(
-    _ endpoints: [String], _ flags: [String: String], _ sight: APIServerSight?, _ trust: Trust, _ terms: Terms
+    _ endpoints: [String], _ flags: [String: String], _ sight: APIServerSight?, _ trust: Trust, isListed: Bool,
+    _ terms: Terms
   ) -> Link {
     guard !endpoints.isEmpty else { return .none }
     let members = terms.members
     let namesMember = endpoints.contains { members.host(at: $0) != nil }
-    let isBalanced = !namesMember && endpoints.allSatisfy(members.isShared)
+    let isBalanced =
+      !namesMember
+      && (endpoints.allSatisfy(members.isShared) || isListed && trust == .cluster && sight?.readiness == .ready)
     if !namesMember, !isBalanced {
       // A cluster for events is named in the overrides, and must not become the main one.
       let overrides = (flags["etcd-servers-overrides"] ?? "").split { "#;,".contains($0) }.map(String.init)

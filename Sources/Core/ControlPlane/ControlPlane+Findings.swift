@@ -23,8 +23,12 @@ extension ControlPlane {
       ? planned + openChanges.filter { own in !planned.contains { $0.host == own.host } } : []
     // A restore's steps on nodes do not fail, so this is the only word about them.
     let behind = request.traits.pointsControlPlane && request.losesData ? warnings.filter { $0.host == nil } : []
+    // A node that was changed must be seen to work.
+    let unseen = nodes.filter { node in
+      node.usesCluster && node.readiness != .ready && !node.readiness.isDown && !plan.steps(for: node.host.name).isEmpty
+    }.compactMap(note)
     return faults
-      + (open + behind).map { finding in
+      + (open + behind + unseen).map { finding in
         var finding = finding
         finding.severity = .error
         return finding
@@ -102,7 +106,7 @@ extension ControlPlane {
   }
 
   private static let openPort =
-    "let the node connect to the members' client port; look at firewalls and security groups"
+    "if there is no connection, open the members' client port to the node; if TLS fails, give it the cluster's CA and a pair from that CA"
 
   private func notReady(_ node: APIServerNode) -> Finding? {
     guard case .notReady(let why) = node.readiness else { return nil }

@@ -24,20 +24,23 @@ struct ControlPlaneStages {
 
   /// Puts them among a plan's stages, and adds what is to be said about them.
   func adding(to stages: [Stage], findings: inout [Finding]) -> [Stage] {
+    // Without a quorum no API server can become ready, and the members' faults are what matters.
+    guard !isClusterDown || !stages.isEmpty else { return stages }
     var result = stages
     let first = firstUpdates
-    if let stage = firstStage(first) {
-      let later: [Stage.ID] = isClusterDown ? [.leaving, .reset] : [.leaving, .reset, .update]
-      result.insert(stage, at: result.firstIndex { later.contains($0.id) } ?? result.endIndex)
+    let later: [Stage.ID] = isClusterDown ? [.leaving, .reset] : [.leaving, .reset, .update]
+    let place = result.firstIndex { later.contains($0.id) }
+    if let stage = firstStage(first, as: isClusterDown && place == nil ? .reconnecting : .controlPlane) {
+      result.insert(stage, at: place ?? result.endIndex)
     }
-    result += [stage(.oldEndpoints, lastUpdates(after: first)), stage(.renewal, renewals(besides: first))]
-      .compactMap(\.self)
-    let own: [Stage.ID] = [.controlPlane, .oldEndpoints, .renewal]
+    result += [stage(.reconnecting, lastUpdates(after: first)), stage(.renewal, renewals(besides: first))].compactMap(
+      \.self)
+    let own: [Stage.ID] = [.controlPlane, .reconnecting, .renewal]
     for index in result.indices {
       let before = result[..<index].map(\.id).filter { own.contains($0) || own.contains(result[index].id) }
       result[index].after += before.filter { !result[index].after.contains($0) }
     }
-    findings += openChanges + plane.downtime(restarting: first.filter(\.needsRestart).map(\.host.name))
+    findings += openChanges + plane.downtime(restarting: first.filter { $0.restart != nil }.map(\.host.name))
     return result
   }
 
@@ -57,8 +60,8 @@ struct ControlPlaneStages {
     return gate
   }
 
-  private func firstStage(_ updates: [NodeUpdate]) -> Stage? {
-    var stage = stage(.controlPlane, updates)
+  private func firstStage(_ updates: [NodeUpdate], as id: Stage.ID) -> Stage? {
+    var stage = stage(id, updates)
     guard let (reading, node) = plane.configMap else { return stage }
     switch reading {
     case .read(let map) where map.obstacle == nil && !plane.members.isList(map.endpoints, of: wanted): break
@@ -72,7 +75,7 @@ struct ControlPlaneStages {
     }
     let place = (last ?? node).host
     let step = Step.execute(NodeScript(place).configure(endpoints, mustSucceed: reading != .later))
-    stage = stage ?? Stage(id: .controlPlane, after: [], rollout: .oneAtATime(gate: gate), hosts: [])
+    stage = stage ?? Stage(id: id, after: [], rollout: .oneAtATime(gate: gate), hosts: [])
     if let index = stage?.hosts.firstIndex(where: { $0.host == place.name }) {
       stage?.hosts[index].steps.append(step)
     } else {
@@ -111,7 +114,7 @@ struct ControlPlaneStages {
     if isStaticPod, update.needsRestart || node.awaitsRestart || runsOtherList {
       // One that is down for reasons of its own must not keep the others from their turn.
       update.restart = script.restart(
-        with: node.isManaged ? list : nil, mustBeReady: node.readiness == .ready || node.awaitsRestart)
+        with: node.isManaged ? list : nil, mustBeReady: !node.readiness.isDown || node.awaitsRestart)
     } else if isStaticPod, node.readiness.isDown, isClusterDown || update.renewal != nil {
       update.restart = script.revive
     }
@@ -191,12 +194,13 @@ extension NodeUpdate {
 
 extension Stage.ID {
   static let controlPlane = Stage.ID.named("control-plane")
-  static let oldEndpoints = Stage.ID.named("old-endpoints")
+  /// The same after the members' own turn: when they have moved, or the cluster was down.
+  static let reconnecting = Stage.ID.named("reconnecting")
 }
 
 extension StageKind {
   static let controlPlane = StageKind(
     .controlPlane, "Bring the control plane in step", done: "in step", writesFiles: false)
-  static let oldEndpoints = StageKind(
-    .oldEndpoints, "Take the old endpoints from the control plane", done: "in step", writesFiles: false)
+  static let reconnecting = StageKind(
+    .reconnecting, "Connect the control plane again", done: "in step", writesFiles: false)
 }

@@ -51,6 +51,9 @@ control() {
     --cache-dir "$root/run/quorate/kubectl" "$@"
 }
 
+# The same, with the output alone in $said: kubectl may warn and succeed. If it fails, $said says why.
+fetch() { said=$(control "$@" 2>/dev/null) || { said=$(control "$@" 2>&1 >/dev/null) && false; }; }
+
 # Whether the API server is ready. Status 1: it is not; 2: nothing answers; 3: there is nothing to ask with. $said says why.
 # Like the kubelet's probe, curl sends nothing secret and checks no certificate.
 is_ready() {
@@ -134,18 +137,24 @@ restart_kubelet() { [ -n "$root" ] || ! systemctl -q is-active kubelet 2>/dev/nu
 
 # SECONDS [SERVERS]: waits until the API server is ready, with these endpoints.
 await_ready() {
-  began=$(now)
+  began=$(now) ended=
   while :; do
     if ! find_server; then
       said="it does not run"
     elif [ -n "${2-}" ] && [ "$(flag etcd-servers)" != "$2" ]; then
       said="it runs with other endpoints than $manifest has"
+      # The kubelet may have started the old pod once more. After that, it runs another file.
+      if [ -n "$ended" ]; then
+        said="$said; the kubelet reads every file there: $(cd "${manifest%/*}" && grep -l -s -e --etcd-servers -- * | paste -s -d ' ' -)"
+        return 1
+      fi
+      ended=yes
       end_server && restart_kubelet
     else
       is_ready
       case $? in 0) return 0 ;; 3) [ $(($(now) - began)) -lt 30 ] || return 0 ;; esac
     fi
-    [ $(($(now) - began)) -lt "$1" ] || return 1
+    [ $(($(now) - began)) -lt "$1" ] || { said="after $1 s $said" && return 1; }
     sleep 0.3
   done
 }
@@ -169,8 +178,8 @@ rewrite='
 
 # SERVERS: writes the endpoints into the ConfigMap, unless somebody else changes it meanwhile. $said says why not.
 configure() {
-  said=$(control -n kube-system get configmap kubeadm-config \
-    -o 'jsonpath={.metadata.resourceVersion}{"\n"}{.data.ClusterConfiguration}' 2>&1) || return 1
+  fetch -n kube-system get configmap kubeadm-config \
+    -o 'jsonpath={.metadata.resourceVersion}{"\n"}{.data.ClusterConfiguration}' || return 1
   version=${said%%"$nl"*} old=${said#*"$nl"}
   new=$(printf '%s\n' "$old" | awk -v list="$1" "$rewrite") || { said="it has no etcd.external.endpoints" && return 1; }
   [ "$new" != "$old" ] || return 0
@@ -208,7 +217,7 @@ look) # MEMBERS [brief]: a line for each fact. "brief": only the endpoints, and 
     echo "kubeadm-config unavailable the node has no kubectl, or no $folder/admin.conf"
   elif [ "${state-}" != ready ]; then
     echo "kubeadm-config later"
-  elif said=$(control get --raw /api/v1/namespaces/kube-system/configmaps/kubeadm-config 2>&1); then
+  elif fetch get --raw /api/v1/namespaces/kube-system/configmaps/kubeadm-config; then
     printf 'kubeadm-config read %s\n' "$(printf %s "$said" | tr -d '\n')"
   else
     echo "kubeadm-config unavailable $(echo "$said" | tail -n 1 | cut -c 1-200)"
@@ -243,7 +252,7 @@ restart) # always|unless-ready must|try [SERVERS]: restarts the static pod, and 
     end_server "$changed" || die "the kube-apiserver does not end"
   fi
   restart_kubelet
-  if [ "$2" = try ]; then await_ready 60 "${3-}" || true; else await_ready 180 "${3-}" || die "after 180 s $said"; fi
+  if [ "$2" = try ]; then await_ready 60 "${3-}" || true; else await_ready 180 "${3-}" || die "$said"; fi
   ;;
 configure) # must|try SERVERS: the ConfigMap kubeadm-config
   await_ready 120 && for attempt in 1 2 3; do

@@ -4,7 +4,7 @@ struct Apply: Operation {
 
   static let stages: [StageKind] = [
     .resuming, .service, .files, .founding, .hardening, .starting, .snapshot, .removing, .joining, .controlPlane,
-    .leaving, .update, .oldEndpoints, .renewal,
+    .leaving, .update, .reconnecting, .renewal,
   ]
 
   static func nothingToDo(in cluster: String, isPart: Bool) -> String {

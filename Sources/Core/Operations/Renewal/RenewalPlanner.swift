@@ -29,7 +29,7 @@ struct RenewalPlanner {
     }
     var stage = isBlind ? blindly(due) : gated(due)
     stage.add(nodes)
-    findings += input.controlPlane?.downtime(restarting: nodes.filter(\.needsRestart).map(\.host.name)) ?? []
+    findings += input.controlPlane?.downtime(restarting: nodes.filter { $0.restart != nil }.map(\.host.name)) ?? []
     if resuming.isEmpty { findings += unreachableKey(for: stage, trouble) }
     let stages = !resuming.isEmpty ? resuming : stage.hosts.isEmpty ? [] : [stage]
     var plan = input.plan(for: RenewalRequest.goal, stages, findings: findings, alreadyRight: right)
@@ -51,10 +51,15 @@ struct RenewalPlanner {
     if node?.trust == .other || own.seen(layout.authorityCertificate).kind == .absent && node?.trust != .unknown {
       update.trust(input.authority)
     }
-    guard update.renewal != nil || update.authority != nil else { return nil }
-    guard own.observed.hasStaticAPIServer(layout) else { return update }
-    if update.needsRestart {
-      update.restart = NodeScript(own.node).restart(mustBeReady: node?.readiness == .ready)
+    let isStaticPod = own.observed.hasStaticAPIServer(layout)
+    // An earlier run ended between the CA file and the restart. Manifests that a restore has moved are that restore's.
+    let isMarked =
+      own.seen(ControlPlaneNode.restartMark(layout)).kind != .absent
+      && own.seen(ControlPlaneNode.manifest(layout)).kind != .absent
+    guard update.renewal != nil || update.authority != nil || isMarked else { return nil }
+    guard isStaticPod else { return update }
+    if update.needsRestart || isMarked {
+      update.restart = NodeScript(own.node).restart(mustBeReady: node?.readiness.isDown != true || isMarked)
     } else if node?.readiness.isDown == true, node?.pairFault != nil, !own.observed.awaitsRestart(layout) {
       update.restart = NodeScript(own.node).revive
     }

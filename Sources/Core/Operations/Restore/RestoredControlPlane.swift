@@ -49,10 +49,17 @@ struct RestoredControlPlane {
     return update
   }
 
-  /// That the CA is new, and which endpoints are left to the user.
+  /// That the CA is new, which nodes are taken over, and which endpoints are left to the user.
   var findings: [Finding] {
     var found = newAuthority
     guard let plane = input.controlPlane, !input.readers.isEmpty || !plane.failures.isEmpty else { return found }
+    found += nodes.filter { $0.link == .detached }.map { node in
+      Finding(
+        .warning, code: "control-plane.detached", host: node.host.name,
+        what: "the kube-apiserver on \(node.host.name) is turned to the restored cluster",
+        why: "its etcd does not answer: \(node.endpoints.joined(separator: ", "))",
+        fix: "if this restore is only a trial, stop, and take the node out of `controlPlane` first")
+    }
     found += nodes.filter { node in
       namesMembers(node) && !node.isManaged && !plane.members.isList(node.endpoints, of: input.spec.hosts)
     }.map { .openChange(on: $0.host.name, why: ControlPlane.notKubeadms, endpoints: endpoints) }

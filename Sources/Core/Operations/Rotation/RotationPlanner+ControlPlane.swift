@@ -26,13 +26,16 @@ extension RotationPlanner {
     let nodes = input.nodes.filter {
       plane?.use?.holdsObjects != false || plane?[$0.node.name]?.link != APIServerNode.Link.none
     }
-    return nodes.filter { !$0.observed.hasStaticAPIServer($0.node.layout) }.compactMap { input in
+    return nodes.compactMap { input in
+      let hasOtherFiles = plane?[input.node.name]?.trust == .unknown
+      guard hasOtherFiles || !input.observed.hasStaticAPIServer(input.node.layout) else { return nil }
       let restart = Step.execute(NodeScript(input.node).restart())
       let own = stages.filter { stage in
         stage.hosts.contains { $0.host == input.node.name && $0.steps.contains(restart) }
       }
       guard let first = own.first else { return nil }
       let isCutOff = first.id == .trustBoth && stages.contains { $0.id == .reissue }
+      guard !hasOtherFiles else { return Self.otherFiles(on: input.node.name, isCutOff: isCutOff) }
       return Finding(
         isCutOff ? .error : .warning, code: "control-plane.not-restarted", host: input.node.name,
         what: "the kube-apiserver on \(input.node.name) is not a static pod, so Quorate does not restart it",
@@ -43,6 +46,16 @@ extension RotationPlanner {
           ? "stop after the first phase (--until trust-both), restart it by hand, then continue without --until"
           : "restart it by hand when this run has ended")
     }
+  }
+
+  private static func otherFiles(on node: String, isCutOff: Bool) -> Finding {
+    Finding(
+      isCutOff ? .error : .warning, code: "control-plane.unseen", host: node,
+      what: "the kube-apiserver on \(node) does not get the new files",
+      why: "it reads them from other paths than kubeadm's, and is cut off when they no longer fit",
+      fix:
+        "stop after each phase, the first with --until trust-both; then copy the files from /etc/kubernetes/pki there to "
+        + "its own paths, and restart it")
   }
 
   /// The finding that no nodes are named, although there must be some.

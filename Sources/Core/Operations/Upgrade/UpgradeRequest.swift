@@ -18,7 +18,7 @@ public struct UpgradeRequest: Sendable, Codable, Hashable {
 /// `quorate upgrade`.
 extension UpgradeRequest: Operation {
   static let goal = Goal.upgrade
-  static let stages: [StageKind] = [.snapshot, .resuming, .starting, .controlPlane, .update, .renewal]
+  static let stages: [StageKind] = [.snapshot, .resuming, .starting, .controlPlane, .update, .reconnecting, .renewal]
 
   var traits: OperationTraits {
     var traits = OperationTraits()
