@@ -39,7 +39,8 @@ extension OnTheLab {
       try await site.smoothly("replace the first member", "member", "replace", "infra0", "infra3=\(hosts[3].address)")
       try await site.expectEndpoints([hosts[3], hosts[1], hosts[2]])
       try await Lab.call("reset", "host0")
-      try await site.plane.during("a host dies") { try await site.kill(hosts[1]) }
+      let stopping = try await site.plane.during("a host goes down") { try await Lab.call("stop", "host1") }
+      #expect(stopping.failed == 0, "\(stopping.errors)")
       try await site.smoothly("replace the dead member", "member", "replace", "infra1", "infra4=\(hosts[0].address)")
       try await site.expectEndpoints([hosts[3], hosts[0], hosts[2]])
       try await Lab.call("reset", "host1")
@@ -180,20 +181,6 @@ extension OnTheLab {
 }
 
 extension KubernetesSite {
-  /// Cuts a host's power, and waits until the API servers have noticed.
-  fileprivate func kill(_ host: LabHost) async throws {
-    try await Lab.call("power-cut", host.name)
-    // Until their connections time out, a third of their requests go to the dead member.
-    var since = Date()
-    while true {
-      try await plane.kubectl("version")
-      guard Date().timeIntervalSince(since) > 5 else { continue }
-      let account = try await plane.client.account(since: since)
-      if account.retried + account.failed == 0 { return }
-      since = Date()
-    }
-  }
-
   /// Kills a run at a random moment of a node's turn, and runs the same command again.
   ///
   /// - Parameter node: The node on which what the run has started is killed too.

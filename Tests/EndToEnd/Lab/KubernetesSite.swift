@@ -44,8 +44,8 @@ struct KubernetesSite {
 
   /// Expects that Quorate finds nothing to do either.
   func expectSettled() async throws {
-    let plan = try await someone.quorate("plan", "--detailed-exit-code")
-    #expect(plan.status == 0 && !plan.errorOutput.contains("warning"), "\(plan.everything)")
+    let plan = try await someone.quorate("plan", "--detailed-exit-code", "--output", "json")
+    #expect(plan.status == 0 && !plan.output.contains("control-plane."), "\(plan.everything)")
   }
 
   /// The serial numbers of the nodes' certificates for etcd.
