@@ -13,7 +13,8 @@ import Testing
   /// X.509 and Swift.
   private static let otherNames: Set = [
     "mayStartPrograms", "pinFile", "keyCertSign", "timeoutSeconds", "minAvailable", "abi", "executable", "id",
-    "isolation", "kinds", "library", "limits", "of", "type", "words", "wraps", "etcd.local", "infra0",
+    "isolation", "kinds", "library", "limits", "of", "type", "words", "wraps", "etcd.local", "infra0", "claimRef",
+    "imagePullSecrets",
   ]
 
   /// The text after each "quorate ", up to the end of the command.
@@ -90,6 +91,7 @@ import Testing
   /// faillock's.
   private static let otherOptions: Set = [
     "enable-grpc-gateway", "encryption-provider-config", "wal-dir", "etcd-servers", "peer-urls", "now", "list", "reset",
+    "patch",
   ]
 
   @Test func `Every option in a fix is one of the program's`() async throws {
