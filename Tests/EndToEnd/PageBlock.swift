@@ -39,10 +39,11 @@ extension Operator {
       text.replace(example, with: own)
     }
     let answering = #"""
+      exec 9>&1
       quorate() {
-        echo "\$ quorate $*"
+        echo "\$ quorate $*" >&9
         case $("$0" "$@" --help) in *"-y, --yes"*) set -- "$@" --yes ;; esac
-        "$0" "$@"
+        "$0" "$@" 9>&-
       }
       """#
     return try await run("sh", "-ec", answering + text, Repository.quorate)

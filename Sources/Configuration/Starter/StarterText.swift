@@ -32,7 +32,7 @@ struct StarterText {
         # clients use go under `sans`. Log in elsewhere with `ssh: {host: …, port: …, user: …}`.
         hosts:
       \(hostLines.joined(separator: "\n"))
-      \(etcd)\(adopted)
+      \(evenMembers)\(etcd)\(adopted)
         # Where the CA's key is kept: first-host (as in the kubeadm guide), operator, or issuer.
         ca:
           keyAt: first-host\(authority)
@@ -52,6 +52,13 @@ struct StarterText {
   }
 
   private var adoption: Adoption? { inventory?.adoption }
+
+  /// A cluster that runs is described as it is, or nobody could look at it or back it up.
+  private var evenMembers: String {
+    guard adoption != nil, hosts.count.isMultiple(of: 2) else { return "" }
+    return
+      "  # The cluster has an even number of members. That is no safer than one member less.\n  allowEvenMembers: true\n"
+  }
 
   /// How the hosts were reached, in short lines.
   private func login(_ adoption: Adoption) -> String {
