@@ -29,9 +29,7 @@ enum PodBackOff {
     + "[ \"$(date +%s)\" -lt \"$end\" ] || exit 0; sleep 0.1 2>/dev/null || sleep 1; now=$(pods \"$1\"); done; "
 
   /// For a manifest that was just replaced.
-  static func skipAfterChange(of host: HostSpec) -> HostCommand {
-    HostCommand(
-      ["sh", "-c", awaitText + restartText, "quorate", "/proc"], timeoutSeconds: 120,
-      summary: "restart kubelet once the old pod of \(host.name) has ended, so that it starts the new one at once")
-  }
+  static let skipAfterChange = HostCommand(
+    ["sh", "-c", awaitText + restartText, "quorate", "/proc"], timeoutSeconds: 120,
+    summary: "restart kubelet once the old pod has ended, so that it starts the new one at once")
 }
