@@ -133,6 +133,29 @@ import Testing
     #expect(inputs.plan().text(at: manifest, on: "cp0") == Inputs.manifest(new))
   }
 
+  @Test func `In the middle of a replacement, nobody is sent to apply, which would remove the new member`() {
+    var inputs = Inputs()
+    inputs.voters.append("d")
+    #expect(codes(inputs.plane.warnings) == Array(repeating: "control-plane.differs", count: 3))
+    #expect(!inputs.plane.findings.contains { $0.fix.contains("quorate apply") })
+  }
+
+  @Test func `An API server that is not ready is shown with the members that it cannot connect to`() {
+    let node = Node(state: "not-ready etcd", lines: ["reach \(Inputs.urls(3)) fails no connection"])
+    #expect(Inputs(nodes: [node]).plane.faults.map(\.why) == ["etcd; \(Inputs.urls(3)): no connection"])
+  }
+
+  @Test func `A plan says that it would stop the only member that an API server reaches`() {
+    let inputs = Inputs(nodes: [Node(endpoints: Inputs.urls(1))])
+    for (host, expected) in [("a", ["control-plane.cut-off"]), ("b", [])] {
+      var input = inputs.input
+      for index in input.hosts.indices { input.hosts[index].service.stop = [HostCommand(["stop"], summary: "stop it")] }
+      var plan = Planner(input).plan(.pauseMember(host))
+      plan.include(inputs.plane)
+      #expect(!plan.isEmpty && codes(plan.findings.filter(\.isOfControlPlane)) == expected)
+    }
+  }
+
   @Test func `Endpoints by a member's name stay so, and those of a load balancer are left alone`() {
     var inputs = Inputs(nodes: [
       Node(endpoints: "https://a.example.com:2379"), Node(endpoints: "https://etcd.example.com"),

@@ -70,7 +70,9 @@ struct HealthCommand: AsyncParsableCommand {
         HealthMetrics(
           cluster: spec.name, isHealthy: isHealthy && failures.isEmpty, health: health,
           observation: look.observation, backups: backups, controlPlane: plane))
-      if console.format == .json { text.show(health, isControlPlaneHealthy: plane.isHealthy) }
+      if console.format == .json {
+        text.show(health, isControlPlaneHealthy: plane.isHealthy && plane.relevantFailures.isEmpty)
+      }
       if !failures.isEmpty { throw ExitStatus(of: failures.map(\.code)).code }
       if !isHealthy { throw ExitStatus.failed.code }
       if !backups.isWithinLimits { throw ExitStatus.changesDue.code }

@@ -39,7 +39,10 @@ extension ClusterAssessment {
 
   /// What to type to fix a certificate's fault.
   private func remedy(_ host: String?, _ name: String, secondsLeft: Int64?) -> String {
-    if name == "ca" { return "quorate verify shows what should be on the hosts" }
+    if name == "ca" {
+      return settings.spec.controlPlane.contains { $0.name == host }
+        ? "quorate certs renew gives the node the cluster's CA" : "quorate verify shows what should be on the hosts"
+    }
     let known = (settings.spec.hosts + settings.spec.controlPlane).map(\.name)
     // Before it is due anyway, it is renewed only on request.
     let window = CertificateJudgement.renewalWindow(validitySeconds: settings.spec.certificates.validitySeconds)

@@ -215,7 +215,9 @@ public struct ClusterHealth: Sendable, Codable, Hashable {
           Finding(
             .error, code: "etcd.member-not-configured",
             what: "\(member.label) is a member, but not a host in the configuration",
-            why: member.peerURLs.joined(separator: ", ")))
+            why: "it is at \(member.peerURLs.joined(separator: ", ")); it was not asked, so it counts as down here",
+            fix: "if a run that adds or replaces a member was interrupted, run that command again; otherwise add the "
+              + "host to the configuration, or remove the member: quorate apply"))
         continue
       }
       if !member.hasStarted {

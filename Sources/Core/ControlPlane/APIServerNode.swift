@@ -160,6 +160,8 @@ package struct APIServerNode: Sendable {
         "is from another CA"
       } else if parsed.validity(at: terms.now) == .expired {
         "expired on \(parsed.notAfter.dayText)"
+      } else if observed.keyFingerprints[layout.key(.apiserverEtcdClient)] == nil {
+        "has no key that can be read"
       } else if observed.keyFingerprints[layout.key(.apiserverEtcdClient)] != parsed.publicKeyFingerprint {
         "does not go with its key"
       } else {

@@ -16,6 +16,21 @@ extension ControlPlane {
     ]
   }
 
+  /// That the gate will stop a plan at a member on which an API server depends.
+  func strandings(in plan: Plan) -> [Finding] {
+    guard members.voters.count > 1 else { return [] }
+    let stopped = members.voters.filter { plan.steps(for: $0).flatMap(\.steps).contains(where: \.mayStopMember) }
+    return nodes.filter { plan.steps(for: $0.host.name).isEmpty }.compactMap { node in
+      stopped.first { node.sight?.dependsOn($0, among: members) == true }.map { member in
+        Finding(
+          .warning, code: "control-plane.cut-off", host: node.host.name,
+          what: "\(member) is the only member that the kube-apiserver on \(node.host.name) reaches",
+          why: "without --accept-downtime, the run ends before that member is stopped",
+          fix: "quorate status says why the node does not reach the others")
+      }
+    }
+  }
+
   /// Where new endpoints must go that Quorate can neither write nor check afterwards.
   func unseenChanges(to endpoints: [String]) -> [Finding] {
     let list = endpoints.joined(separator: ",")
@@ -65,6 +80,6 @@ extension Plan {
     }
     // A verb that has something of its own to say about a node, or about all of them, says enough.
     let said = findings.filter { $0.host != nil || $0.isOfControlPlane }.map(\.host)
-    findings += (plane.notes + unreachable).filter { !said.contains($0.host) }
+    findings += (plane.notes + unreachable).filter { !said.contains($0.host) } + plane.strandings(in: self)
   }
 }

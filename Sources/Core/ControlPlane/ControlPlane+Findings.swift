@@ -54,6 +54,12 @@ extension ControlPlane {
 
   private var votingHosts: [HostSpec] { spec.hosts.filter { members.voters.contains($0.name) } }
 
+  /// What brings nodes in step. It is not `apply` in the middle of `member add` or `replace`: that would remove the new member.
+  private var mending: String {
+    members.voters.count == votingHosts.count
+      ? "quorate apply" : "first settle the member that is not in the configuration; that also mends this"
+  }
+
   private func detached(_ node: APIServerNode) -> Finding {
     Finding(
       .error, code: "control-plane.detached", host: node.host.name,
@@ -74,7 +80,8 @@ extension ControlPlane {
     return Finding(
       .error, code: "control-plane.certificate", host: name,
       what: isUntrusting
-        ? "the kube-apiserver on \(name) does not trust the cluster's CA"
+        ? "the kube-apiserver on \(name) "
+          + (node.trust == .missing ? "has no CA file for etcd" : "does not trust the cluster's CA")
         : "the kube-apiserver's certificate for etcd on \(name) \(node.pairFault ?? "")",
       why: node.readiness == .ready ? "it works only until its connections to etcd end" : "it cannot connect to etcd",
       fix: spec.apiserverClient == .none
@@ -101,7 +108,7 @@ extension ControlPlane {
       why: why.isEmpty ? "none of its endpoints is a member that serves" : why.joined(separator: "; "),
       fix: !why.isEmpty
         ? Self.openPort
-        : node.isManaged ? "quorate apply gives it the members' endpoints" : Finding.setting(endpoints(of: votingHosts))
+        : node.isManaged ? mending : Finding.setting(endpoints(of: votingHosts))
     )
   }
 
@@ -110,14 +117,17 @@ extension ControlPlane {
 
   private func notReady(_ node: APIServerNode) -> Finding? {
     guard case .notReady(let why) = node.readiness else { return nil }
+    let closed = unreached(node).why
     return Finding(
       .error, code: "control-plane.not-ready", host: node.host.name,
-      what: "the kube-apiserver on \(node.host.name) is not ready", why: why,
+      what: "the kube-apiserver on \(node.host.name) is not ready", why: ([why] + closed).joined(separator: "; "),
       fix: members.serving.isEmpty
         ? "bring etcd back first: see `quorate health`"
         : node.awaitsRestart
-          ? "a run was interrupted there: quorate apply starts it"
-          : "read its log on the node, in /var/log/pods/kube-system_kube-apiserver-*, and journalctl -u kubelet")
+          ? "a run was interrupted there: run the same command again, which starts it"
+          : !closed.isEmpty
+            ? Self.openPort
+            : "read its log on the node, in /var/log/pods/kube-system_kube-apiserver-*, and journalctl -u kubelet")
   }
 
   /// What works today and will not for ever.
@@ -131,7 +141,7 @@ extension ControlPlane {
           Finding(
             .warning, code: "control-plane.differs", host: name,
             what: "the kube-apiserver on \(name) is not in step with the cluster",
-            why: differences.joined(separator: "; "), fix: "quorate apply"))
+            why: differences.joined(separator: "; "), fix: mending))
       }
       let why = unreached(node).why
       guard !why.isEmpty else { continue }
@@ -147,7 +157,7 @@ extension ControlPlane {
         .warning, code: "control-plane.differs", what: "the ConfigMap kubeadm-config is not in step with the cluster",
         why: configMapDifferences.joined(separator: "; ")
           + "; the next kubeadm upgrade gives that list to the API servers",
-        fix: "quorate apply")
+        fix: mending)
     ]
   }
 

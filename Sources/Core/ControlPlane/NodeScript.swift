@@ -20,7 +20,7 @@ struct NodeScript {
   func reaches(_ new: [String], among all: [String]) -> HostCommand {
     command(
       "reaches", [new.joined(separator: ","), all.joined(separator: ",")], seconds: 60,
-      "connect to \(new.isEmpty ? "a member" : new.joined(separator: ", ")) as the kube-apiserver does")
+      "connect to \(new.isEmpty ? "a member" : new.joined(separator: ", ")) with the kube-apiserver's certificate")
   }
 
   /// Restarts the kube-apiserver, and waits until it is ready. Does nothing if it is not a static pod.

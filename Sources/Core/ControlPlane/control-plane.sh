@@ -236,7 +236,7 @@ reaches) # NEW ALL: fails unless the node reaches each of the new members, and a
     fi
     [ "$attempt" = 3 ] || sleep 1
   done
-  die "$(echo "$found" | sed -n 's/^reach \([^ ]*\) fails/\1:/p' | paste -s -d ';' -)"
+  die "$(echo "$found" | sed -n 's/^reach \([^ ]*\) fails/\1:/p' | paste -s -d ';' -); is that port open to this node?"
   ;;
 restart) # always|unless-ready must|try [SERVERS]: restarts the static pod, and waits until it is ready
   [ -e "$manifest" ] || [ -e "$folder/kube-apiserver.yaml.quorate" ] || exit 0

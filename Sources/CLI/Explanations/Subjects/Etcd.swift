@@ -113,7 +113,7 @@ extension ExplanationSubject {
 
       etcd.member-not-configured
       The cluster has a member that is not in the configuration.
-      fix: Add its host to the configuration, or take the member out with `quorate member remove NAME`.
+      fix: Repeat an interrupted `member add` or `replace`. Otherwise add its host to the configuration, or take the member out with `quorate member remove NAME`.
 
       etcd.member-not-started
       A member was added to the cluster and has never started.
