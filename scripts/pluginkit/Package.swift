@@ -27,7 +27,7 @@ let package = Package(
       name: "QuorateEtcdAPI", dependencies: ["QuorateContracts"], path: "Sources/EtcdAPI", swiftSettings: settings),
     .target(
       name: "QuorateCore", dependencies: ["QuorateContracts", "QuorateKubeadm", "QuorateEtcdAPI"], path: "Sources/Core",
-      resources: [.embedInCode("Host/program.sh"), .embedInCode("Host/restore.sh")],
+      resources: ["Host/program.sh", "Host/restore.sh", "ControlPlane/control-plane.sh"].map { .embedInCode($0) },
       swiftSettings: settings),
     .target(
       name: "QuoratePKI", dependencies: ["QuorateContracts", "COpenSSL", "CMemoryWiping"], path: "Sources/PKI",
