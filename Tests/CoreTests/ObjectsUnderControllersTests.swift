@@ -129,7 +129,7 @@ import Testing
     #expect(outcome.failure?.why.hasSuffix("seconds: jobs shop/once; 1 of 2 are back") == true)
   }
 
-  @Test func `An account that Kubernetes has made anew stays, and the plan says what it lacks`() async throws {
+  @Test func `An account that Kubernetes has recreated stays, and the plan says what it lacks`() async throws {
     let snapshot: Values = [
       "serviceaccounts/shop/default": StoredValue.account(pulling: ["registry"]),
       "secrets/shop/token": StoredValue.token(of: "default"), "secrets/shop/registry": StoredValue.object(),
@@ -204,7 +204,7 @@ import Testing
     #expect(try JSONCoding.decode(Plan.self, from: try JSONCoding.encode(lost.plan)) == lost.plan)
   }
 
-  @Test func `A claim whose owner a controller makes anew is there before that controller begins`() async throws {
+  @Test func `A claim whose owner a controller recreates is there before that controller begins`() async throws {
     let snapshot: Values = [
       Self.definition: StoredValue.definitionOfMice, Self.mouse: StoredValue.custom(),
       "statefulsets/shop/db": StoredValue.object(owners: [Self.owner]),

@@ -15,7 +15,7 @@ enum ControlPlaneNode {
   /// While this file exists, the kube-apiserver has not been seen ready since its CA file or its manifest was written.
   static func restartMark(_ layout: HostLayout) -> String { layout.quorateFolder + "/kube-apiserver.restart" }
 
-  /// What that file says, to whoever finds it.
+  /// The text of that file, for someone who finds it on the node.
   static let restartMarkText = "the kube-apiserver must be restarted: quorate apply does that\n"
 
   /// The manifests of the control plane's static pods, and where these are while a restore has them stopped.

@@ -102,7 +102,7 @@ extension ExplanationSubject {
       restore.no-volume
       A claim comes back, but its PersistentVolume is gone or belongs to another claim. Kubernetes marks the claim as Lost,
       and pods that use it do not start.
-      fix: If the disk still exists, bring the volume back too, with another `--only`. If not, create the claim anew.
+      fix: If the disk still exists, bring the volume back too, with another `--only`. If not, recreate the claim.
 
       restore.none
       No restore is under way, so there is nothing to undo.
@@ -142,7 +142,7 @@ extension ExplanationSubject {
       configuration.
 
       restore.pull-secrets
-      Kubernetes has made the account `default` anew, without the `imagePullSecrets` of the old one. It is left as it is,
+      Kubernetes has recreated the account `default`, without the `imagePullSecrets` of the old one. It is left as it is,
       because running pods have tokens of the new account.
       fix: Add them with the kubectl command in the message.
 
@@ -170,7 +170,7 @@ extension ExplanationSubject {
       restore.unclaimed
       A PersistentVolume would come back without the claim that it was bound to. Kubernetes then runs the reclaim
       policy that the volume had in the snapshot. Unless that is Retain, it deletes what is on the disk, so this is refused.
-      fix: Bring the claim back too, with another `--only`. Or create the volume anew with kubectl, with the policy Retain.
+      fix: Bring the claim back too, with another `--only`. Or recreate the volume with kubectl, with the policy Retain.
 
       restore.undo-loss
       What was written since the data was exchanged is no longer in the cluster. It is kept next to the members' data.
@@ -204,8 +204,8 @@ extension ExplanationSubject {
 
       restore.would-be-deleted
       These objects are left out, because Kubernetes would delete them at once: the account of a token, the node of a pod,
-      or their owner is gone. One that was made anew under the same name does not count, except for a node.
-      fix: Bring back what they belong to, with another `--only`. Or create them anew with kubectl.
+      or their owner is gone. One that was recreated under the same name does not count, except for a node.
+      fix: Bring back what they belong to, with another `--only`. Or recreate them with kubectl.
 
       revision.not-raised
       The cluster's revision goes back to the snapshot's. Clients that watch for changes may miss some.

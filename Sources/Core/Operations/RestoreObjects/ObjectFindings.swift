@@ -42,9 +42,9 @@ struct ObjectFindings {
     return byCause.sorted { $0.key < $1.key }.map { holder, objects in
       Finding(
         severity, code: "restore.would-be-deleted", what: "not brought back: \(Self.list(of: objects))",
-        why: (holder.isEmpty ? "their owners are gone, or were made anew" : "\(holder) is gone, or was made anew")
+        why: (holder.isEmpty ? "their owners are gone, or were recreated" : "\(holder) is gone, or was recreated")
           + ", so Kubernetes would delete them again",
-        fix: "bring back what they belong to with another --only, or create them anew with kubectl")
+        fix: "bring back what they belong to with another --only, or recreate them with kubectl")
     }
   }
 
@@ -90,7 +90,7 @@ struct ObjectFindings {
       return Finding(
         .warning, code: "restore.pull-secrets",
         what: "\(account.key.name) lacks its imagePullSecrets: \(EtcdGateway.printable(Self.list(lost)))",
-        why: "Kubernetes has made this account anew, and it is left as it is; pods may not get their images",
+        why: "Kubernetes has recreated this account, and it is left as it is; pods may not get their images",
         fix: isPlain
           ? "kubectl --namespace \(namespace) patch serviceaccount default --patch '\(patch)'"
           : "add them with `kubectl edit serviceaccount default`")
@@ -119,15 +119,15 @@ struct ObjectFindings {
   /// Volumes whose claims are not sure to be there. Somebody may have kept the disk by changing the reclaim policy after
   /// the snapshot was taken.
   private var unclaimed: [Finding] {
-    let anew = "create the volume anew with kubectl, with the reclaim policy Retain"
+    let recreating = "recreate the volume with kubectl, with the reclaim policy Retain"
     return returning.objects.filter { $0.kind == "persistentvolumes" }.compactMap { volume in
       guard let metadata = volume.metadata, metadata.isMessage else {
         return Finding(
           .error, code: "restore.unclaimed", what: "\(volume.key.name) cannot be read, so it is not put back",
-          why: "if its claim is gone, Kubernetes runs its reclaim policy, which may delete the disk", fix: anew)
+          why: "if its claim is gone, Kubernetes runs its reclaim policy, which may delete the disk", fix: recreating)
       }
       guard let claim = volume.ties(.claim).first, returning.holds(claim) != true else { return nil }
-      let state = returning.holds(claim) == nil ? "cannot be read" : "is gone, or was made anew"
+      let state = returning.holds(claim) == nil ? "cannot be read" : "is gone, or was recreated"
       return Finding(
         metadata.keepsDisk ? .warning : .error, code: "restore.unclaimed",
         what: "\(volume.key.name) belongs to \(claim.name), which \(state)",
@@ -135,7 +135,7 @@ struct ObjectFindings {
           ? "without that claim the volume is Released: its disk stays, and no other claim gets it"
           : "without that claim Kubernetes runs the volume's old reclaim policy, which deletes what is on the disk",
         fix: "bring the claim back too, with --only \(claim.name); or "
-          + (metadata.keepsDisk ? "remove the volume's claimRef afterwards, with kubectl" : anew))
+          + (metadata.keepsDisk ? "remove the volume's claimRef afterwards, with kubectl" : recreating))
     }
   }
 
@@ -146,11 +146,11 @@ struct ObjectFindings {
       let isGone = returning.holds(volume) == false
       let user = returning.metadata(at: volume)?.partner?.uid
       guard isGone || user != nil && user != claim.metadata?.uid else { return nil }
-      let anew = "delete the claim afterwards and create it anew, for an empty disk"
+      let recreating = "delete the claim afterwards and recreate it, for an empty disk"
       return Finding(
         .warning, code: "restore.no-volume", what: "\(claim.key.name) comes back without its data, and will be Lost",
         why: "\(volume.name) " + (isGone ? "is gone, or is being deleted" : "belongs to another claim now"),
-        fix: isGone ? "if the disk still exists, add --only \(volume.name); if not, \(anew)" : anew)
+        fix: isGone ? "if the disk still exists, add --only \(volume.name); if not, \(recreating)" : recreating)
     }
   }
 
