@@ -70,7 +70,7 @@ let bundled: [Target] = [
   plugin("KubeadmWriter", needs: ["QuorateKubeadm"]),
   plugin("UnitFile", needs: ["QuorateKubeadm"]),
   plugin("FolderStore"),
-  plugin("S3Store", needs: ["CCurl", "COpenSSL"]),
+  plugin("S3Store", needs: ["CCurl", "COpenSSL", "QuorateProcesses"]),
 ]
 
 /// Plugins that come as libraries, and are in no program: the target that exports one, and what it exports.
@@ -155,7 +155,7 @@ let package = Package(
     module("Systemd", needs: ["QuorateContracts"]),
     module("Processes", needs: ["QuorateContracts", "CSpawn"], exclude: ["CSpawn"]),
     module("Reading", needs: ["QuorateContracts", "QuorateKubeadm", "CLibYAML"], exclude: ["CLibYAML"]),
-    module("Inventories", needs: ["QuorateContracts", "QuorateKubeadm", "QuorateReading"]),
+    module("Inventories", needs: ["QuorateContracts", "QuorateKubeadm", "QuorateProcesses", "QuorateReading"]),
     module("Configuration", needs: ["QuorateCore", "QuorateReading", "QuorateInventories"]),
     module("PKI", needs: ["QuorateContracts", "COpenSSL", "CMemoryWiping"], exclude: ["COpenSSL", "CMemoryWiping"]),
     .target(name: "CMemoryWiping", dependencies: ["COpenSSL"], path: "Sources/PKI/CMemoryWiping"),

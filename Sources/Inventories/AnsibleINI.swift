@@ -1,4 +1,5 @@
 internal import QuorateContracts
+internal import QuorateProcesses
 internal import QuorateReading
 
 /// Reads an Ansible inventory in its INI form.

@@ -1,4 +1,5 @@
 internal import QuorateContracts
+internal import QuorateProcesses
 internal import QuorateReading
 
 /// What Ansible passes to OpenSSH's client for a host (`ansible_ssh_common_args`): the jump hosts, and the other

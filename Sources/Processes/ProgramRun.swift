@@ -30,10 +30,14 @@ package struct ProgramRun: Sendable {
   ///   - seconds: How long it may take.
   ///   - limit: How much of each output is kept, in bytes.
   ///   - stop: Ends it early.
-  package init(of process: ChildProcess, seconds: Int, keeping limit: Int, stop: CallStop) {
+  ///   - isCancelled: Ends it early too. It is asked ten times a second.
+  package init(
+    of process: ChildProcess, seconds: Int, keeping limit: Int, stop: CallStop? = nil,
+    isCancelled: () -> Bool = { false }
+  ) {
     close(process.pipes[0])
     var entries = process.pipes.dropFirst().map { pollfd(fd: $0, events: Int16(POLLIN), revents: 0) }
-    entries.append(pollfd(fd: stop.descriptor, events: Int16(POLLIN), revents: 0))
+    entries.append(pollfd(fd: stop?.descriptor ?? -1, events: Int16(POLLIN), revents: 0))
     defer { for descriptor in process.pipes.dropFirst() { close(descriptor) } }
     let clock = ContinuousClock()
     let end = clock.now + .seconds(seconds)
@@ -53,8 +57,9 @@ package struct ProgramRun: Sendable {
         ending = .ended(process.reap())
         return
       }
-      if stop.reason != nil || clock.now >= end {
-        ending = stop.reason != nil ? .stopped : .timedOut
+      let isStopped = stop?.reason != nil || isCancelled()
+      if isStopped || clock.now >= end {
+        ending = isStopped ? .stopped : .timedOut
         process.end()
         return
       }

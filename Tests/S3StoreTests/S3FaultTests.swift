@@ -37,6 +37,9 @@ import Testing
     if request.query.hasPrefix("list-type") || request.query.contains("&list-type") {
       return ScriptedAnswer(200, "<ListBucketResult><IsTruncated>false</IsTruncated></ListBucketResult>")
     }
+    if request.method == "POST" {
+      return ScriptedAnswer(200, "\n  <CompleteMultipartUploadResult><ETag>a-3</ETag></CompleteMultipartUploadResult>")
+    }
     return ScriptedAnswer(200, fields: ["etag": "\"tag\"", "x-amz-server-side-encryption": "AES256"])
   }
 
@@ -159,9 +162,44 @@ import Testing
     #expect(server.requests.map(\.method) == ["HEAD", "PUT", "PUT", "HEAD"])
   }
 
-  @Test func `A server that does not support conditions gets the file without one`() async throws {
+  @Test(arguments: [
+    (50, "PUT", "<html>Please log in</html>"), (150, "PUT", "<html>Please log in</html>"), (150, "POST", "   \n"),
+    (150, "POST", "<html>Please log in</html>"),
+  ])
+  func `Status 200 alone does not mean that a file is stored`(count: Int, method: String, page: String) async throws {
     let server = try ScriptedServer { request, _ in
-      request.fields["if-none-match"] == nil ? Self.usual(request) : ScriptedAnswer(501)
+      request.method == method && request.query != "uploads=" ? ScriptedAnswer(200, page) : Self.usual(request)
+    }
+    defer { server.stop() }
+    let error = await #expect(throws: SnapshotStoreError.self) { try await putting(count, to: store(server)) }
+    #expect(error?.why == "the answer has status 200, but is not the confirmation that S3 sends")
+  }
+
+  @Test func `Expired keys are called expired, although the answer to HEAD has no body`() async throws {
+    let server = try ScriptedServer { _, _ in ScriptedAnswer(400, "<Error><Code>ExpiredToken</Code></Error>") }
+    defer { server.stop() }
+    let error = await #expect(throws: SnapshotStoreError.self) { try await putting(50, to: store(server)) }
+    #expect(error?.code == .denied && error?.why == "the keys have expired")
+  }
+
+  @Test(arguments: [("retention=", "v1"), ("legal-hold=", "v1"), ("retention=", "null"), ("none", "v1")])
+  func `A snapshot whose lock the keys may not see is not hidden`(denied: String, version: String) async throws {
+    let server = try ScriptedServer { request, _ in
+      if request.query == denied { return ScriptedAnswer(403, "<Error><Code>AccessDenied</Code></Error>") }
+      return ScriptedAnswer(request.method == "GET" ? 404 : 200, fields: ["x-amz-version-id": version])
+    }
+    defer { server.stop() }
+    let store = try store(server)
+    let mayBeLocked = denied != "none" && version != "null"
+    #expect(try await (store.lock(of: "a.db")?.contains("cannot be seen") == true) == mayBeLocked)
+    try? await store.delete("a.db")
+    #expect(server.requests.contains { $0.method == "DELETE" } != mayBeLocked)
+  }
+
+  @Test(arguments: [(501, ""), (400, "<Error><Code>NotImplemented</Code></Error>")])
+  func `A server that does not support conditions gets the file without one`(status: Int, body: String) async throws {
+    let server = try ScriptedServer { request, _ in
+      request.fields["if-none-match"] == nil ? Self.usual(request) : ScriptedAnswer(status, body)
     }
     defer { server.stop() }
     try await putting(150, to: store(server))
@@ -291,12 +329,14 @@ import Testing
       return ScriptedAnswer(
         200,
         "<?xml version=\"1.0\"?><ListBucketResult xmlns=\"x\"><EncodingType>url</EncodingType>\(keys)"
-          + "<IsTruncated>\(isCut)</IsTruncated><NextContinuationToken>t&amp;\(count)</NextContinuationToken>"
+          + "<IsTruncated>\(isCut)</IsTruncated><NextContinuationToken>t&amp;+\(count)</NextContinuationToken>"
           + "</ListBucketResult>")
     }
     defer { server.stop() }
     #expect(try await store(server).list().map(\.name) == ["a+b.db", "c d.db"])
-    #expect(server.requests.map { $0.query.hasPrefix("continuation-token=t%26") } == [false, true, true])
+    #expect(server.requests.map { $0.query.hasPrefix("continuation-token=t%26%2B") } == [false, true, true])
+    #expect(
+      server.requests.compactMap { SignatureCheck.fault(in: $0, secret: Self.secret, region: "eu-central-1") } == [])
   }
 
   @Test(arguments: [

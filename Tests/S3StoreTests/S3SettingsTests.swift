@@ -51,23 +51,23 @@ import Testing
   @Test func `Credentials come from the environment, or from the named profile`() throws {
     let variables = ["AWS_ACCESS_KEY_ID": "third", "AWS_SECRET_ACCESS_KEY": "three"]
     try withHome(Self.files, variables) { environment in
-      let keys1 = try environment.keys(profile: nil)
+      let keys1 = try environment.keys(nil)
       #expect(keys1.id == "third")
-      let keys2 = try environment.keys(profile: "backups")
+      let keys2 = try environment.keys("backups")
       #expect(keys2.id == "second")
-      let keys3 = try environment.keys(profile: "backups")
-      #expect(keys3.tokenField != nil)
+      let keys3 = try environment.keys("backups")
+      #expect(keys3.token != nil)
     }
     try withHome(Self.files, ["AWS_PROFILE": "backups"]) { environment in
-      let keys4 = try environment.keys(profile: nil)
+      let keys4 = try environment.keys(nil)
       #expect(keys4.id == "second")
       let server = try settings([:]).server(in: environment)
       #expect(server.url == "https://minio.example:9000" && server.bucketInPath == "backups")
       #expect(server.region == "eu-central-1" && !server.isHere)
     }
     try withHome(Self.files) { environment in
-      let keys = try environment.keys(profile: nil)
-      #expect(keys.id == "first" && keys.secret.withBytes { Array($0) } == Array("one=".utf8) + [0])
+      let keys = try environment.keys(nil)
+      #expect(keys.id == "first" && keys.secret.withBytes { Array($0) } == Array("one=".utf8))
       let server = try settings([:]).server(in: environment)
       #expect(server.url == "https://backups.s3.eu-west-1.amazonaws.com" && server.bucketInPath == nil)
     }
@@ -75,12 +75,69 @@ import Testing
 
   @Test func `A profile without credentials is reported, with the program that would fetch them`() throws {
     try withHome(Self.files) { environment in
-      let error = #expect(throws: PluginError.self) { try environment.keys(profile: "role") }
+      let error = #expect(throws: PluginError.self) { try environment.keys("role") }
       #expect(error?.why == "the profile role has no keys, but says where to fetch some (`role_arn`)")
+      #expect(error?.fix.contains("credential_process = aws configure export-credentials --profile role ") == true)
+      #expect(error?.fix.hasSuffix("`profile: quorate` in the store's settings") == true)
     }
     try withHome([:]) { environment in
-      let error = #expect(throws: PluginError.self) { try environment.keys(profile: nil) }
+      let error = #expect(throws: PluginError.self) { try environment.keys(nil) }
       #expect(error?.fix.contains("/.aws/credentials") == true)
+    }
+  }
+
+  /// botocore 1.45.8 finds the same in each of these, except that it ignores an endpoint below `s3 =`.
+  @Test(arguments: [
+    "[default]\n  region = r1\n  endpoint_url = https://e\n  aws_access_key_id = id\n  aws_secret_access_key = s",
+    "[default]\r\nRegion: r1\r\nendpoint_url: https://e\r\naws_access_key_id:id\r\naws_secret_access_key : s\r\n",
+    " [profile \"default\"] ; note\nregion=r1\nservices=own\nendpoint_url=https://other\naws_access_key_id=id\n"
+      + "aws_secret_access_key=s\n[services own]\nec2 =\n  endpoint_url = https://ec2\ns3 =\n\n  endpoint_url = https://e",
+    "[DEFAULT]\nregion=r1\n[default]\ns3 =\n  region = r2\n  # note\n  endpoint_url = https://e\n"
+      + "aws_access_key_id=id\naws_secret_access_key=s",
+  ])
+  func `The files of the AWS tools are read as botocore reads them`(config: String) throws {
+    try withHome(["config": config]) { environment in
+      let (server, keys) = (try settings([:]).server(in: environment), try environment.keys(nil))
+      #expect(server.url == "https://e" && server.region == "r1" && keys.id == "id")
+    }
+  }
+
+  @Test(arguments: [
+    ("[default]\nendpoint_url canary", "line 2 of"), ("[default]\nservices = own", "`[services own]`"),
+    ("[profile other]", "there is no profile typo"),
+  ])
+  func `A profile that cannot be read sends no key to Amazon`(config: String, why: String) throws {
+    var variables = ["AWS_ACCESS_KEY_ID": "id", "AWS_SECRET_ACCESS_KEY": "s"]
+    if why.hasSuffix("typo") { variables["AWS_PROFILE"] = "typo" }
+    try withHome(["config": config], variables) { environment in
+      let error = #expect(throws: PluginError.self) { try settings([:]).server(in: environment) }
+      #expect(error?.why.contains(why) == true && error?.why.contains("canary") == false)
+    }
+  }
+
+  @Test(arguments: [("2099-01-01T00:00:00.5+01:00", "1"), ("2001-01-01T00:00:00Z", "2")])
+  func `Keys are fetched by credential_process, and again only when they expire`(end: String, second: String) throws {
+    let script = """
+      echo >>"$0.runs"
+      printf '{"Version": 1, "AccessKeyId": "%s%s", "SecretAccessKey": "s", "SessionToken": "t", "Expiration": "\(end)"}' \\
+        "$1" "$(wc -l <"$0.runs")"
+      """
+    try withHome(["fetch": script]) { environment in
+      let config = "[profile sso]\ncredential_process = sh \(environment.path(".aws/fetch")) 'a b'$HOME"
+      try config.write(toFile: environment.configPath, atomically: false, encoding: .utf8)
+      let ids = [try environment.keys("sso").id, try environment.keys("sso").id]
+      #expect(ids == ["a b$HOME1", "a b$HOME" + second])
+    }
+  }
+
+  @Test(arguments: [
+    ("sh -c 'echo canary; echo Token has expired >&2; exit 1'", "failed: Token has expired"),
+    ("echo canary", "does not print keys"), ("/nowhere canary", "cannot be started"),
+  ])
+  func `A credential_process that fails is reported without its output`(command: String, why: String) throws {
+    try withHome(["config": "[default]\ncredential_process = \(command)"]) { environment in
+      let error = #expect(throws: PluginError.self) { try environment.keys(nil) }
+      #expect(error?.why.contains(why) == true && !"\(String(describing: error))".contains("canary"))
     }
   }
 
@@ -127,5 +184,11 @@ import Testing
       _ = XMLElement(bytes)
     }
     #expect(XMLElement(Array(String(repeating: "<a>", count: 100_000).utf8)) == nil)
+  }
+}
+
+extension AWSEnvironment {
+  fileprivate func keys(_ name: String?) throws(PluginError) -> AWSKeys {
+    try profile(name).keys().keys(stop: StopFlag())
   }
 }

@@ -1,6 +1,6 @@
 import COpenSSL
 
-/// Signs a request as Amazon describes it ("Signature Version 4"), to compare with what libcurl has signed.
+/// Signs a request as Amazon describes it ("Signature Version 4"), to compare with what the store has signed.
 enum SignatureCheck {
   /// What is wrong with a request's signature; nil if nothing is.
   static func fault(in request: ReceivedRequest, secret: String, region: String) -> String? {

@@ -9,6 +9,8 @@ enum S3Exchange: Sendable {
   case unreachable(why: String, fix: String, mayPass: Bool)
   /// The connection ended too early. `hasMoved`: a part of the answer's body had already been used.
   case lost(why: String, hasMoved: Bool)
+  /// Nothing was sent, because no keys could be fetched.
+  case noKeys(PluginError)
   /// The receiver of the body wanted no more, and knows why.
   case stopped
 }
@@ -24,7 +26,19 @@ struct S3Server: Sendable {
   var caFile: String?
   /// Whether it is on this machine, so that no proxy is used.
   var isHere: Bool
-  var keys: AWSEnvironment.Keys
+  var keys: AWSKeySource
+
+  private var afterScheme: Substring { url.drop { $0 != ":" }.dropFirst(3) }
+
+  /// The header field `host`. As in other clients, it leaves out the scheme's own port.
+  var host: String {
+    let host = afterScheme.prefix { $0 != "/" }.lowercased()
+    let port = url.lowercased().hasPrefix("https:") ? ":443" : ":80"
+    return host.hasSuffix(port) ? String(host.dropLast(port.count)) : host
+  }
+
+  /// The path in the endpoint; usually empty.
+  var basePath: String { String(afterScheme.drop { $0 != "/" }) }
 }
 
 /// A connection to the server, kept from one request to the next. Used on one thread; its calls block.
@@ -51,8 +65,6 @@ final class S3Connection {
   /// The most bytes that are collected. A list of 1,000 keys of 1,024 bytes, each encoded, is smaller.
   private static let limit = 8 << 20
   private static let isLibraryReady = curl_global_init(Int(CURL_GLOBAL_DEFAULT)) == CURLE_OK
-  /// Older versions of libcurl sign without the fields and the checksum that S3 requires.
-  private static let oldestLibrary: UInt32 = 0x075700
 
   /// Opens nothing yet.
   init(_ server: S3Server, stop: StopFlag) throws(SnapshotStoreError) {
@@ -64,11 +76,6 @@ final class S3Connection {
     self.stop = stop
     errorText = .allocate(capacity: Int(CURL_ERROR_SIZE))
     errorText.initialize(repeating: 0, count: Int(CURL_ERROR_SIZE))
-    guard quorate_curl_version() >= Self.oldestLibrary else {
-      throw SnapshotStoreError(
-        .failed, what: "this machine's libcurl cannot sign requests to S3", why: "it is older than 7.87",
-        fix: "install a newer one (Debian 12 and Ubuntu 24.04 have it), or use a folder")
-    }
   }
 
   deinit {
@@ -80,6 +87,10 @@ final class S3Connection {
   ///
   /// - Parameter sink: Takes the body of an expected answer; nil: it is collected.
   func send(_ request: S3Request, to sink: Sink? = nil) -> S3Exchange {
+    let keys: AWSKeys
+    do throws(PluginError) { keys = try server.keys.keys(stop: stop) } catch {
+      return stop.isSet ? .stopped : .noKeys(error)
+    }
     transfer = Transfer()
     transfer.expected = request.expected
     transfer.sink = sink
@@ -89,9 +100,11 @@ final class S3Connection {
       transfer = Transfer()
     }
     var fields: UnsafeMutablePointer<curl_slist>?
-    for field in request.signedFields { fields = curl_slist_append(fields, field) ?? fields }
-    server.keys.tokenField?.withBytes { token in
-      fields = curl_slist_append(fields, token.baseAddress?.assumingMemoryBound(to: CChar.self)) ?? fields
+    let now = Instant(secondsSinceEpoch: Int64(time(nil)))
+    for field in S3Signature.fields(of: request, to: server, keys: keys, at: now) {
+      field.withBytes {
+        fields = curl_slist_append(fields, $0.baseAddress?.assumingMemoryBound(to: CChar.self)) ?? fields
+      }
     }
     defer { curl_slist_free_all(fields) }
     // The body is not copied: it stays in place for as long as this takes.
@@ -113,9 +126,10 @@ final class S3Connection {
 
   private func configure(_ request: S3Request, _ fields: UnsafeMutablePointer<curl_slist>?) -> [CURLcode] {
     let context = Unmanaged.passUnretained(self).toOpaque()
+    let query = request.query.isEmpty ? "" : "?" + request.queryText
     var codes = [
       quorate_curl_set_pointer(easy, CURLOPT_ERRORBUFFER, errorText),
-      quorate_curl_set_text(easy, CURLOPT_URL, server.url + request.path(bucket: server.bucketInPath)),
+      quorate_curl_set_text(easy, CURLOPT_URL, server.url + request.path(bucket: server.bucketInPath) + query),
       quorate_curl_set_long(easy, CURLOPT_PATH_AS_IS, 1),
       quorate_curl_set_long(easy, CURLOPT_HTTP_VERSION, Int(CURL_HTTP_VERSION_1_1)),
       quorate_curl_set_long(easy, CURLOPT_NOSIGNAL, 1),
@@ -125,9 +139,6 @@ final class S3Connection {
       quorate_curl_set_long(easy, CURLOPT_LOW_SPEED_TIME, request.silence),
       // How long to wait until the server asks for a large body; some servers never do.
       quorate_curl_set_long(easy, CURLOPT_EXPECT_100_TIMEOUT_MS, 300),
-      quorate_curl_set_text(easy, CURLOPT_AWS_SIGV4, "aws:amz:\(server.region):s3"),
-      quorate_curl_set_text(easy, CURLOPT_USERNAME, server.keys.id),
-      server.keys.secret.withBytes { quorate_curl_set_pointer(easy, CURLOPT_PASSWORD, $0.baseAddress) },
       quorate_curl_set_pointer(easy, CURLOPT_HTTPHEADER, fields),
       quorate_curl_on_body(
         easy, { data, size, count, context in S3Connection.at(context)?.take(data, size * count) ?? 0 }, context),

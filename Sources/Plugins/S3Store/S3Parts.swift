@@ -52,10 +52,7 @@ final class S3Parts: Sendable {
     let request = S3Request(
       method: .put, key: key, query: ["partNumber": "\(part.number)", "uploadId": upload], body: part.bytes)
     let answer = try session.ask(what) { request }
-    guard let tag = answer.fields["etag"] else {
-      throw SnapshotStoreError(.failed, what: what, why: "the server gives a part no tag", fix: "see the server's log")
-    }
-    tags.withLock { $0[part.number] = tag }
+    tags.withLock { $0[part.number] = answer.fields["etag"] }
     return answer
   }
 

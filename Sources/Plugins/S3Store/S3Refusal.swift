@@ -3,7 +3,8 @@ internal import QuorateContracts
 /// A server's explanation for not doing what it was asked.
 struct S3Refusal {
   private let status: Int
-  private let code: String
+  /// The name of the error; empty: the answer has none.
+  let code: String
   private let message: String
   private let region: String?
 
@@ -27,8 +28,8 @@ struct S3Refusal {
         .contains(code)
   }
 
-  /// Whether the upload no longer exists.
-  var isNoUpload: Bool { code == "NoSuchUpload" }
+  /// Whether the server rejects the request without saying why.
+  var isVague: Bool { code.isEmpty && [400, 401, 403].contains(status) }
 
   /// The error for the caller.
   func error(_ what: String, _ settings: S3Settings, _ request: S3Request) -> SnapshotStoreError {
@@ -59,7 +60,11 @@ struct S3Refusal {
       return refusal(
         .failed, region.map { "the bucket is in the region \($0)" } ?? "the server sends elsewhere",
         fix: "check the region and the endpoint")
-    case "ExpiredToken", "TokenRefreshRequired", "InvalidToken":
+    case "ExpiredToken", "TokenRefreshRequired":
+      return refusal(
+        .denied, "the keys have expired",
+        fix: "get new keys, then run the same command again; a profile with `credential_process` renews them itself")
+    case "InvalidToken", "InvalidTokenId":
       return refusal(.denied, said, fix: "get new keys, then run the same command again")
     case "InvalidAccessKeyId", "SignatureDoesNotMatch":
       return refusal(

@@ -23,21 +23,31 @@ struct S3Request {
   var expected = 200
   /// How many seconds the server may be silent.
   var silence = 30
+  /// Whether the answer has the object's tag in its body, instead of in a header field.
+  var expectsTagInBody = false
 
-  /// The path and query of its URL, with every byte encoded as in the signature: older versions of libcurl sign
-  /// exactly what they are given.
+  /// Whether an answer with a status of success is the one that S3 gives. A proxy can answer 200 with a page of its own,
+  /// and a server sends 200 and blanks while it joins the parts of an upload.
+  func isConfirmed(by answer: S3Answer) -> Bool {
+    if method == .put { return answer.fields["etag"]?.isEmpty == false }
+    return !expectsTagInBody || XMLElement(answer.body)?["ETag"]?.isEmpty == false
+  }
+
+  /// The path of its URL, encoded as in the signature.
   ///
   /// - Parameter bucket: The bucket, if it is part of the path.
   func path(bucket: String?) -> String {
-    let parts = [bucket, key].compactMap { $0 }
-    let query = query.sorted { $0.key < $1.key }.map { "\(Self.encoded($0.key))=\(Self.encoded($0.value))" }
-    return "/" + parts.map { Self.encoded($0, keeping: "/") }.joined(separator: "/")
-      + (query.isEmpty ? "" : "?" + query.joined(separator: "&"))
+    "/" + [bucket, key].compactMap { $0 }.map { Self.encoded($0, keeping: "/") }.joined(separator: "/")
   }
 
-  /// All header fields except `host` and `x-amz-date`, which libcurl adds. All of them are signed.
-  var signedFields: [String] {
-    var all = fields + ["x-amz-content-sha256: \(Digest.sha256(body))"]
+  /// The query of its URL, sorted and encoded as in the signature.
+  var queryText: String {
+    query.sorted { $0.key < $1.key }.map { "\(Self.encoded($0.key))=\(Self.encoded($0.value))" }.joined(separator: "&")
+  }
+
+  /// The header fields, without those of the signature.
+  var headerFields: [String] {
+    var all = fields
     if method == .put || method == .post { all.append("content-type: application/octet-stream") }
     // Servers require it for objects that they are to lock, and it detects changes on the way.
     if method == .put, let sum = Digest.md5(body) { all.append("content-md5: \(sum)") }

@@ -32,10 +32,11 @@ struct S3Session {
   /// - Parameters:
   ///   - what: What could not be done, for the error.
   ///   - accepting: Statuses other than the expected one that are not errors.
+  ///   - code: The name of an error that is accepted too, whatever its status.
   ///   - sink: Takes the body; nil: it is collected.
   ///   - next: Makes the request; called for each attempt.
   mutating func ask(
-    _ what: String, accepting others: Set<Int> = [], to sink: S3Connection.Sink? = nil,
+    _ what: String, accepting others: Set<Int> = [], orCode code: String? = nil, to sink: S3Connection.Sink? = nil,
     _ next: () -> S3Request
   ) throws(SnapshotStoreError) -> S3Answer {
     var pauses = settings.pauses[...]
@@ -50,10 +51,19 @@ struct S3Session {
         // If nothing is streamed, servers differ in how they report success. The end of an upload can fail after its
         // answer has started.
         let isExpected = answer.status == request.expected || sink == nil && (200..<300).contains(answer.status)
-        guard let refusal = S3Refusal(answer, isExpected: isExpected), !others.contains(answer.status) else {
-          return answer
+        if let refusal = S3Refusal(answer, isExpected: isExpected) {
+          if others.contains(answer.status) || refusal.code == code { return answer }
+          let explained = explanation(of: refusal, to: request)
+          (error, mayPass) = (explained.error(what, settings, request), explained.mayPass)
+        } else {
+          if request.isConfirmed(by: answer) { return answer }
+          error = SnapshotStoreError(
+            .failed, what: what,
+            why: "the answer has status \(answer.status), but is not the confirmation that S3 sends",
+            fix: "check the endpoint, and any proxy in front of it")
+          mayPass = true
         }
-        (error, mayPass) = (refusal.error(what, settings, request), refusal.mayPass)
+      case .noKeys(let failure): throw SnapshotStoreError(.denied, what: what, why: failure.why, fix: failure.fix)
       case .unreachable(let why, let fix, let maySucceed):
         error = SnapshotStoreError(.unreachable, what: what, why: why, fix: fix)
         mayPass = maySucceed
@@ -74,6 +84,15 @@ struct S3Session {
     }
   }
 
+  /// The answer to HEAD has no body, and so no reason. The same request as GET gets one.
+  private func explanation(of refusal: S3Refusal, to request: S3Request) -> S3Refusal {
+    guard request.method == .head, refusal.isVague,
+      case .answered(let answer) = connection.send(S3Request(method: .get, key: request.key), to: { _ in false }),
+      let explained = S3Refusal(answer, isExpected: answer.status == 200), !explained.isVague
+    else { return refusal }
+    return explained
+  }
+
   private func wait(milliseconds: Int) {
     var left = milliseconds
     while left > 0, !stop.isSet {
@@ -86,19 +105,20 @@ struct S3Session {
 extension S3Settings {
   /// The server and the keys for it.
   func server(in environment: AWSEnvironment) throws(PluginError) -> S3Server {
-    let region = region ?? environment.region(profile: profile) ?? "us-east-1"
+    let profile = try environment.profile(profile)
+    let region = region ?? profile.region ?? "us-east-1"
     try Self.check(region: region, nil)
-    let named = endpoint ?? environment.endpoint(profile: profile)
+    let named = if let endpoint { Optional(endpoint) } else { try profile.endpoint() }
     let url = try named.map { url throws(PluginError) in try server(url, endpoint == nil ? nil : "endpoint") }
     let ending = region.hasPrefix("cn-") ? ".cn" : ""
     let base = url ?? "https://s3.\(region).amazonaws.com\(ending)"
     // A certificate for all buckets does not cover a bucket name with a dot.
-    let isInPath = isBucketInPath ?? (url != nil || bucket.contains("."))
+    let isInPath = isBucketInPath ?? profile.isBucketInPath ?? (url != nil || bucket.contains("."))
     let host = base.split(separator: "/").dropFirst().first ?? ""
     return S3Server(
       url: isInPath ? base : base.replacing("://", with: "://\(bucket).", maxReplacements: 1),
       bucketInPath: isInPath ? bucket : nil, region: region,
-      caFile: caFile ?? environment.authorities(profile: profile), isHere: Self.isThisMachine(host),
-      keys: try environment.keys(profile: profile))
+      caFile: caFile ?? profile.authorities, isHere: Self.isThisMachine(host),
+      keys: try profile.keys())
   }
 }

@@ -15,12 +15,14 @@ struct S3Settings: Sendable {
       "region", .string(form: TextForm.text), default: "AWS_REGION, the profile's, or us-east-1",
       example: "eu-central-1", "The bucket's region."),
     SchemaKey(
-      "bucketIn", .oneOf(["path", "host"]), default: "`path` with an endpoint, `host` without one",
+      "bucketIn", .oneOf(["path", "host"]),
+      default: "the profile's `addressing_style`, or `path` with an endpoint and `host` without one",
       "Whether the bucket's name is in the path of a URL, or before the server's name."),
     SchemaKey(
       "profile", .string(form: TextForm.text), default: "AWS_PROFILE, or default", example: "backups",
-      "The profile in `~/.aws/credentials` and `~/.aws/config` whose keys are used. Keys in the environment "
-        + "(AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_SESSION_TOKEN) count only without it."),
+      "The profile in `~/.aws/credentials` and `~/.aws/config` whose keys or `credential_process` are used. "
+        + "Keys in the environment (AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_SESSION_TOKEN) count only without it."
+    ),
     SchemaKey(
       "caFile", .string(form: TextForm.path), default: "AWS_CA_BUNDLE, or the system's", example: "./minio-ca.crt",
       "The CAs (PEM) that the server's certificate is checked against."),

@@ -1,4 +1,3 @@
-internal import Glibc
 public import QuorateContracts
 
 /// The store `s3`: a folder in a bucket, on any server that speaks Amazon's protocol.
@@ -38,14 +37,16 @@ public struct S3Store: SnapshotStore {
             .failed, what: what, why: "what answers there does not speak S3", fix: "check the endpoint")
         }
         let isEncoded = list["EncodingType"] == "url"
-        files += list.all("Contents").compactMap { object in
+        for object in list.all("Contents") {
           guard let written = object["Key"], let bytes = object["Size"].flatMap({ Int64($0) }), bytes >= 0 else {
-            return nil
+            throw SnapshotStoreError(
+              .failed, what: what, why: "the server lists an object without a name or a size",
+              fix: "see the server's log")
           }
           let key = isEncoded ? S3Request.decoded(written) : written
           let name = String(key.dropFirst(settings.prefix.count))
-          guard key.hasPrefix(settings.prefix), StoredFile.isName(name) else { return nil }
-          return StoredFile(name: name, address: settings.address(of: name), bytes: bytes)
+          guard key.hasPrefix(settings.prefix), StoredFile.isName(name) else { continue }
+          files.append(StoredFile(name: name, address: settings.address(of: name), bytes: bytes))
         }
         let isCut = list["IsTruncated"] == "true"
         let next = isCut ? list["NextContinuationToken"] : nil
@@ -113,36 +114,18 @@ public struct S3Store: SnapshotStore {
     let key = try key(of: name)
     try await session { session throws(SnapshotStoreError) in
       let what = "cannot remove \(settings.address(of: name))"
-      // In a bucket with locks, a request to delete only hides the object, and is not refused.
-      let look = S3Request(method: .head, key: key)
-      let object = try session.ask(what, accepting: [403, 404]) { look }
-      if object.status == 404 { return }
-      if let lock = Self.lock(on: object) {
-        throw SnapshotStoreError(.locked, what: what, why: lock, fix: "it can go when its lock has ended")
-      }
+      if let lock = try session.lock(on: key, what) { throw lock }
       let request = S3Request(method: .delete, key: key, expected: 204)
       _ = try session.ask(what, accepting: [404]) { request }
     }
   }
 
-  /// When an object's lock ends; nil if it has none, or if the credentials do not allow the question.
+  /// Why an object may not be removed: it is locked, or the keys may not see whether it is.
   public func lock(of name: String) async throws(SnapshotStoreError) -> String? {
     let key = try key(of: name)
     return try await session { session throws(SnapshotStoreError) in
-      let look = S3Request(method: .head, key: key)
-      let what = "cannot look at \(settings.address(of: name))"
-      return Self.lock(on: try session.ask(what, accepting: [403, 404]) { look })
+      try session.lock(on: key, "cannot look at \(settings.address(of: name))")?.why
     }
-  }
-
-  /// Why an object cannot be deleted yet, from the answer to a HEAD request.
-  private static func lock(on object: S3Answer) -> String? {
-    if object.fields["x-amz-object-lock-legal-hold"]?.uppercased() == "ON" { return "there is a legal hold on it" }
-    // Both times are in UTC, in the format of RFC 3339.
-    guard let end = object.fields["x-amz-object-lock-retain-until-date"],
-      end > Instant(secondsSinceEpoch: Int64(time(nil))).text
-    else { return nil }
-    return "it is locked until \(end)"
   }
 
   private func key(of name: String) throws(SnapshotStoreError) -> String {

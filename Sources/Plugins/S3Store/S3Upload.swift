@@ -76,8 +76,11 @@ struct S3Upload {
   ) throws(SnapshotStoreError) -> S3Answer {
     var conditional = request
     conditional.fields.append("if-none-match: *")
-    let answer = try session.ask(what, accepting: others.union([412, 501])) { conditional }
-    if answer.status == 501 { return try session.ask(what, accepting: others) { request } }
+    let unknown = "NotImplemented"
+    let answer = try session.ask(what, accepting: others.union([412, 501]), orCode: unknown) { conditional }
+    if answer.status == 501 || XMLElement(answer.body)?["Code"] == unknown {
+      return try session.ask(what, accepting: others) { request }
+    }
     guard answer.status == 412 else { return answer }
     // The object may be this upload's own: the answer to an earlier attempt was lost.
     let look = S3Request(method: .head, key: key)
@@ -118,13 +121,16 @@ struct S3Upload {
       + "</CompleteMultipartUpload>"
     // Some servers join the parts before they answer.
     let request = S3Request(
-      method: .post, key: key, query: ["uploadId": upload], body: Array(list.utf8), silence: 600)
+      method: .post, key: key, query: ["uploadId": upload], body: Array(list.utf8), silence: 600,
+      expectsTagInBody: true)
     let answer = try claim(request, accepting: [404])
     guard answer.status == 404 else { return }
     // Either the answer to an earlier attempt was lost, or the upload no longer exists.
     let look = S3Request(method: .head, key: key)
-    let there = try session.ask(what) { look }
-    guard there.fields["content-length"] == "\(count)" else {
+    let there = try session.ask(what, accepting: [404]) { look }
+    guard there.status == 200, there.fields["content-length"] == "\(count)",
+      there.fields[Self.markField, default: mark] == mark
+    else {
       throw SnapshotStoreError(
         .failed, what: what, why: "the server has forgotten what was sent", fix: "run the same command again")
     }

@@ -1,11 +1,11 @@
 /// Splits text into words like a shell, but without substitution. Python's `shlex`, with which Ansible reads hosts
-/// and options, does the same.
-enum ShellWords {
+/// and the AWS tools read commands, does the same.
+package enum ShellWords {
   /// Splits a line.
   ///
   /// - Parameter hasComments: Whether a `#` outside quotes begins a comment, even in the middle of a word.
   /// - Returns: The words, each with the index at which it begins.
-  static func split(
+  package static func split(
     _ line: ArraySlice<Unicode.Scalar>, hasComments: Bool
   ) -> [(text: String, start: Int)] {
     var words: [(text: String, start: Int)] = []
@@ -41,7 +41,7 @@ enum ShellWords {
   }
 
   /// Splits a command.
-  static func split(_ command: String) -> [String] {
+  package static func split(_ command: String) -> [String] {
     split(Array(command.unicodeScalars)[...], hasComments: false).map(\.text)
   }
 }
