@@ -49,17 +49,21 @@ import Testing
     await supervised.remove()
   }
 
-  @Test func `A member gets no proxy from its host's environment`() async throws {
+  @Test func `A member and its supervisor get neither keys nor a proxy from the host's environment`() async throws {
     let supervised = try await SupervisedMember()
     let program = supervised.folder + "/etcd"
     // It prints which variables it has, and keeps running.
-    let text = "#!/bin/sh\nenv | grep -i -c -e _proxy= -e ^ETCD_NAME= >\"$0.said\"\nexec sleep 60\n"
+    let text =
+      "#!/bin/sh\ncat /proc/$$/environ /proc/$PPID/environ | grep -z -c 127.0.0.1:1 >\"$0.said\"\nexec sleep 60\n"
     try await SupervisedMember.write(Array(text.utf8), to: program)
     _ = await LocalProgram.run(["chmod", "755", program])
     try await supervised.write(
       unit: MemberUnit(
         name: "infra0", binary: program, dataFolder: supervised.dataFolder, record: "/nowhere", arguments: []))
-    let variables = ["HTTPS_PROXY", "https_proxy", "HTTP_PROXY", "http_proxy", "ALL_PROXY", "no_proxy", "ETCD_NAME"]
+    let variables = [
+      "HTTPS_PROXY", "https_proxy", "HTTP_PROXY", "http_proxy", "ALL_PROXY", "no_proxy", "ETCD_NAME",
+      "AWS_SECRET_ACCESS_KEY", "VAULT_TOKEN",
+    ]
     let started = await LocalProgram.run(
       ["env"] + variables.map { $0 + "=http://127.0.0.1:1" }
         + ["sh", supervised.folder + "/supervise.sh", "start", supervised.unit])

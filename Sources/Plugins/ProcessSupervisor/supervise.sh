@@ -66,6 +66,18 @@ alive() {
   [ -n "$since" ] && [ "$booted" = "$boot" ] && started "$pid" && [ "$birth" = "$since" ]
 }
 
+# COMMAND: becomes that command, with only the variables that a member needs. The caller's may hold keys, a proxy that
+# would stand between the members, or an ETCD_ variable that conflicts with a flag.
+bare() {
+  # env would take a path with `=` for a variable.
+  case $1 in *=*) set -- sh -c 'exec "$@"' sh "$@" ;; esac
+  for name in PATH LC_ALL TZ TMPDIR LD_LIBRARY_PATH SSL_CERT_FILE SSL_CERT_DIR GODEBUG GOGC GOMAXPROCS GOMEMLIMIT \
+    ETCD_UNSUPPORTED_ARCH QUORATE_LOG_LIMIT; do
+    eval "[ -z \"\${$name+set}\" ] || set -- \"$name=\$$name\" \"\$@\""
+  done
+  exec env -i "$@"
+}
+
 # Reads the unit, checks it, and with "start" starts etcd.
 member_from_unit() {
   action=$1
@@ -90,7 +102,7 @@ member_from_unit() {
     return 3
   fi
   [ "$action" = start ] || return 0
-  "$binary" "$@" </dev/null >>"$log" 2>&1 &
+  bare "$binary" "$@" </dev/null >>"$log" 2>&1 &
   member=$!
   is_child=1
   note "$folder/member.pid" "$member"
@@ -202,15 +214,6 @@ run() {
   hold_signals
   note "$folder/supervisor.pid" "$$" || exit 1
   cd / || exit 1
-  # etcd refuses to start when a variable says otherwise than its flag.
-  set -f
-  for word in $(export -p); do
-    case $word in ETCD_*=*) name=${word%%=*} ;; *) continue ;; esac
-    case $name in ETCD_UNSUPPORTED_ARCH | *[!A-Z0-9_]*) ;; *) unset "$name" ;; esac
-  done
-  set +f
-  # Members speak to each other directly: a proxy of the host would stand between them (Go, net/http, ProxyFromEnvironment).
-  unset http_proxy https_proxy all_proxy no_proxy HTTP_PROXY HTTPS_PROXY ALL_PROXY NO_PROXY
   # shellcheck disable=SC3045 # where the shell has no such limit, the inherited one stays
   { limit=$(ulimit -H -n) && ulimit -n "$limit"; } 2>/dev/null
   end_rotator
@@ -269,7 +272,7 @@ start() {
   fi
   background="nohup"
   ! command -v setsid >/dev/null || background="setsid"
-  "$background" sh "$0" run "$unit" </dev/null >/dev/null 2>&1 &
+  bare "$background" sh "$0" run "$unit" </dev/null >/dev/null 2>&1 &
   tries=100 naps=0
   until alive "$folder/supervisor.pid"; do
     tries=$((tries - 1))
