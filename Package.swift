@@ -204,10 +204,11 @@ let package = Package(
       dependencies: [
         "QuorateCore", "QuorateConfiguration", "QuorateBundle", "QuorateEtcd", "QuoratePKI", "QuorateProvisioning",
         "QuoratePluginHost", "QuoratePluginDirectory", "QuoratePluginTrial", "QuoratePluginTemplates",
-        "QuorateProcesses", "FolderStore", "CCommit",
+        "QuorateProcesses", "FolderStore", "CCommit", "CArguments",
         .product(name: "ArgumentParser", package: "swift-argument-parser"),
       ],
-      path: "Sources/CLI", exclude: ["CCommit"], swiftSettings: settings),
+      path: "Sources/CLI", exclude: ["CCommit", "CArguments"], swiftSettings: settings),
+    .target(name: "CArguments", path: "Sources/CLI/CArguments"),
     .target(
       name: "CCommit", path: "Sources/CLI/CCommit",
       cSettings: commit.map { [.define("QUORATE_COMMIT", to: "\"\($0)\"")] } ?? []),

@@ -1,4 +1,5 @@
 import ArgumentParser
+internal import CArguments
 internal import CCommit
 internal import Glibc
 internal import QuorateConfiguration
@@ -31,14 +32,21 @@ struct Quorate: AsyncParsableCommand {
       RestoreCommand.self, UpgradeCommand.self,
     ])
 
+  /// Unlike `CommandLine.arguments`, these are right even if a preloaded library has changed the environment.
+  private static var arguments: [String] {
+    var words: [String] = []
+    while let word = quorate_arguments()[words.count] { words.append(String(cString: word)) }
+    return words
+  }
+
   static func main() async {
     // A reader that goes away is seen as a failed write, not as a signal.
     signal(SIGPIPE, SIG_IGN)
     // The process of a plugin, which this program starts itself: not a command for people.
-    await PluginHostProgram.run(ifMeantBy: CommandLine.arguments)
-    if let unknown = UnknownCommand.find(in: CommandLine.arguments) { unknown.end() }
+    await PluginHostProgram.run(ifMeantBy: arguments)
+    if let unknown = UnknownCommand.find(in: arguments) { unknown.end() }
     do {
-      var command = try parseAsRoot()
+      var command = try parseAsRoot(Array(arguments.dropFirst()))
       if var asynchronous = command as? any AsyncParsableCommand {
         try await asynchronous.run()
       } else {

@@ -1,3 +1,4 @@
+internal import Glibc
 internal import QuorateContracts
 internal import QuorateReading
 
@@ -26,7 +27,9 @@ struct SSHClientOptions {
     self.reader = reader
     self.surroundings = surroundings
     let path = surroundings.absolute(file)
-    arguments = path == surroundings.absolute("~/.ssh/config") ? [] : ["-F", path]
+    // Without -F, ssh reads the system's file too. It finds the user's file by the account, and ignores HOME.
+    let own = getpwuid(getuid()).map { PathCheck.normalized(String(cString: $0.pointee.pw_dir) + "/.ssh/config") }
+    arguments = path == own ? [] : ["-F", path]
     // Input from a pipe cannot be read again.
     isAsked = !path.hasPrefix("/dev/") && !path.hasPrefix("/proc/") && file != "stdin"
   }

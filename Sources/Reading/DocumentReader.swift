@@ -11,6 +11,8 @@ package struct DocumentReader {
   /// The deepest nesting.
   package static let depthLimit = 64
   static let markLimit = 16
+  /// An alias counts as one more value for each so many bytes of text that it repeats.
+  private static let bytesPerValue = 64
 
   let source: SourceText
   package var findings = FindingCollector()
@@ -27,8 +29,10 @@ package struct DocumentReader {
 
   /// What stands in for `*`.
   private var star: Unicode.Scalar = "*"
-  private var anchors: [String: ConfigurationNode] = [:]
+  private var anchors: [String: (node: ConfigurationNode, textBytes: Int)] = [:]
   private var nodeCount = 0
+  /// The size of all keys and texts so far, aliases expanded.
+  private var textBytes = 0
 
   package init(source: SourceText) { self.source = source }
 
@@ -123,6 +127,7 @@ package struct DocumentReader {
       throw Unreadable()
     }
     try count(1, at: position)
+    let bytesBefore = textBytes
     let converted: ConfigurationNode
     switch node.content {
     case .scalar(let written, let isPlain):
@@ -131,6 +136,7 @@ package struct DocumentReader {
       }
       checkTag(node.tag, at: position)
       let text = restored(written)
+      textBytes += text.utf8.count
       converted = ConfigurationNode(
         position: position, content: .text(text, isPlain: isPlain && node.tag != "tag:yaml.org,2002:str"), size: 1,
         marks: Interpolation.isPresent(in: text) ? source.marks(from: position, upTo: Self.markLimit) : [])
@@ -148,7 +154,7 @@ package struct DocumentReader {
     case .alias:
       throw Unreadable()
     }
-    if let anchor = node.anchor { anchors[restored(anchor)] = converted }
+    if let anchor = node.anchor { anchors[restored(anchor)] = (converted, textBytes - bytesBefore) }
     return converted
   }
 
@@ -169,6 +175,7 @@ package struct DocumentReader {
         _ = try convert(value, depth: depth + 1)
         continue
       }
+      textBytes += name.utf8.count
       let converted = try convert(value, depth: depth + 1)
       if let first = places[name] {
         findings.error(
@@ -213,14 +220,15 @@ package struct DocumentReader {
   }
 
   private mutating func resolve(_ name: String, at position: SourcePosition) throws -> ConfigurationNode {
-    guard let node = anchors[name] else {
+    guard let (node, bytes) = anchors[name] else {
       findings.error(
         "yaml.alias", at: position, "the alias `*\(name.prefix(40))` has no anchor",
         why: "there is no anchor `&\(name.prefix(40))` before it",
         fix: "write the value, or put a text that begins with `*` in quotes")
       return ConfigurationNode(position: position, content: .unreadable, size: 1)
     }
-    try count(node.size, at: position)
+    textBytes += bytes
+    try count(node.size + bytes / Self.bytesPerValue, at: position)
     return node
   }
 

@@ -1,4 +1,5 @@
 import Foundation
+import QuorateTesting
 import Testing
 
 /// What the user reads, to the letter. `QUORATE_RECORD=1 swift test --filter CLITests` records the current output.
@@ -23,6 +24,17 @@ import Testing
       return
     }
     #expect(actual.text == expected)
+  }
+
+  @Test func `The arguments are read even if a preloaded library calls setenv`() async {
+    let script = #"""
+      d=$(mktemp -d) && trap 'rm -r "$d"' EXIT || exit
+      echo 'int setenv(const char *, const char *, int);
+        __attribute__((constructor)) static void set(void) { setenv("NEW", "1", 1); }' |
+        clang -shared -fPIC -x c -o "$d/setenv.so" - && LD_PRELOAD=$d/setenv.so "$0" explain host.swap
+      """#
+    let result = await LocalProgram.run(["sh", "-c", script, Self.binary])
+    #expect(result.text.contains("host.swap"), "\(result.text)\(result.errorText)")
   }
 
   @Test func `No case contains a Swift type, an Optional or trailing spaces`() throws {

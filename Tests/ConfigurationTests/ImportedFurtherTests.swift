@@ -92,6 +92,18 @@ import Testing
     #expect(inventory.findings.isEmpty, "\(text(inventory.findings))")
   }
 
+  @Test func `ssh is asked about the file in HOME, even if that is not the account's home`() {
+    var surroundings = InventoryFixtures.surroundings
+    surroundings.answer = { words in
+      let name = words.contains("/home/op/.ssh/config") ? "10.0.0.6" : "etcd0"
+      return ProgramAnswer(isSuccess: true, output: Array("hostname \(name)\n".utf8))
+    }
+    let inventory = SSHConfigInventory.read(
+      file: "/home/op/.ssh/config", bytes: Array("Host etcd0\n  HostName 10.0.0.6\n".utf8), patterns: "etcd0",
+      surroundings: surroundings)
+    #expect(InventoryFixtures.text(inventory) == "etcd0 10.0.0.6\n")
+  }
+
   // MARK: Terraform
 
   @Test func `A machine's private address is for the member, and its public one for the login`() {

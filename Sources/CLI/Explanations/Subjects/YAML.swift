@@ -53,7 +53,8 @@ extension ExplanationSubject {
       fix: Remove brackets or indentation.
 
       config.yaml.too-many-values
-      The file holds more values than any configuration, once its aliases are expanded.
+      The file holds more values than any configuration, once its aliases are expanded. A long text that an alias
+      repeats counts as many values.
       fix: Remove the aliases, or whatever is repeated.
       """)
 }

@@ -1,0 +1,4 @@
+#pragma once
+
+// The arguments that this process was started with, beginning with its name and ending with NULL.
+char *const *quorate_arguments(void);
