@@ -10,7 +10,8 @@
 # an argument is one, and one program does for many files or commands what it can.
 #
 # Values are read as data and used as "$1"; none becomes part of this text. Needs: sh, coreutils; flock (util-linux)
-# for changes; bash for HTTP; curl or openssl to talk to etcd.
+# for changes; bash for HTTP; curl or openssl to talk to etcd. `sync` always has -d: without it, that of uutils syncs every
+# file system.
 #
 # shellcheck shell=sh disable=SC2015,SC2016,SC2086,SC2154,SC3013,SC3067
 umask 077
@@ -435,9 +436,9 @@ END
       } <<END
 $(cd -- "$stage" && stat -c '%d %s' $names . "$@")
 END
-      (cd -- "$stage" && sync $names list) || failed "cannot sync $stage"
+      (cd -- "$stage" && sync -d $names list) || failed "cannot sync $stage"
       true 2>/dev/null >"$stage/ready" || failed "cannot write $stage/ready"
-      sync -- "$stage" 2>/dev/null
+      sync -d -- "$stage" 2>/dev/null
       # No member uses what is replaced: then one command places what comes one after the other in one folder. If it leaves
       # something, that is placed below, or fails there.
       names=
@@ -472,7 +473,7 @@ END
         mv -f -T -- "$stage/$index" "$path" || failed "cannot place $path"
       fi
     done <"$stage/list"
-    [ $# = 0 ] || sync -- "$@" 2>/dev/null
+    [ $# = 0 ] || sync -d -- "$@" 2>/dev/null
     [ "$keep" = keep ] || rm -rf -- "$stage"
     reply ok
     ;;
@@ -521,7 +522,7 @@ END
     [ "$(stat -c %s -- "$2.partial")" = "$1" ] || { rm -f -- "$2.partial"; failed "cannot write $2: the transfer was incomplete"; }
     sealed && [ "$(tail -c 32 -- "$2.partial" | od -An -v -tx1 | tr -d ' \n')" = "$3" ] ||
       { rm -f -- "$2.partial"; failed "cannot write $2: it is not the snapshot that was checked"; }
-    sync -- "$2.partial" || failed "cannot sync $2"
+    sync -d -- "$2.partial" || failed "cannot sync $2"
     mv -f -T -- "$2.partial" "$2" || failed "cannot place $2"
     reply ok
     ;;

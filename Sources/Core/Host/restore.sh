@@ -154,7 +154,7 @@ prepare) # IMAGE MINOR NAME CLUSTER TOKEN PEER OWNER BUMP: restores the snapshot
   [ -e "$new.partial/member/snap/db" ] || die "$tool restored nothing: $said"
   [ "$owner" = - ] || chown -R -- "$owner" "$new.partial" || die "cannot give $new.partial to $owner"
   chmod -R go-rwx -- "$new.partial"
-  find "$new.partial" -exec sync {} +
+  find "$new.partial" -exec sync -d {} +
   mv -T -- "$new.partial" "$new" || die "cannot place $new"
   ;;
 swap) # moves the previous data aside, and the restored data into its place
@@ -170,7 +170,7 @@ swap) # moves the previous data aside, and the restored data into its place
   [ -d "$new" ] || die "$new does not exist: nothing was restored"
   (set -C; true >"$swapped") 2>/dev/null || die "cannot write $swapped"
   rmdir -- "$new" || die "cannot remove $new"
-  sync -- "$data" 2>/dev/null
+  sync -d -- "$data" 2>/dev/null
   ;;
 discard) # removes restored data that is not in place yet
   [ ! -e "$swapped" ] || die "the restored data is already in place"
@@ -187,7 +187,7 @@ back) # puts the previous data back, and keeps the restored data: someone may ha
     mv -T -- "$old" "$data/member" || die "cannot put $old back"
   fi
   rm -rf -- "$new" "$new.partial" "$new.db" "$new.db.partial" "$swapped" || die "cannot remove $new"
-  sync -- "$data" 2>/dev/null
+  sync -d -- "$data" 2>/dev/null
   ;;
 survive) # IMAGE NAME CLIENT PEER METRICS CERTIFICATE KEY CA HOLDER: starts a copy of the data as a cluster of one, on
   # loopback, until "end", or until the file HOLDER is gone or another one: then the run that asked for the copy is gone too
