@@ -1,3 +1,4 @@
+import QuorateTesting
 import Testing
 
 @testable import QuorateCore
@@ -57,9 +58,19 @@ import Testing
     #expect(
       steps(plan) == [
         "install kubelet v1.33.4", "make /etc/kubernetes/quorate", "write \(layout.installedRecord)",
-        "write \(kubelet)", "start the kubelet", "write \(layout.installedRecord)",
+        "write \(kubelet)", "check that kubelet runs", "start the kubelet", "write \(layout.installedRecord)",
       ])
     #expect(try Coded.again(plan) == plan)
+  }
+
+  @Test func `A folder that cannot be written refuses the plan, before anything is installed`() async {
+    // Not even root may write there.
+    let look = await LocalProgram.run(["sh", "-c", FilesOnHost.lookText, "quorate", "/proc/sys/new/a", "/tmp/a"])
+    #expect(FilesOnHost.readOnly(look.output) == ["/proc/sys/new/a": "/proc/sys"])
+    var input = input()
+    input.installations["a"]?.there.readOnly = [kubelet: "/usr/local/bin"]
+    let plan = Planner(input).bootstrap()
+    #expect(plan.isRefused && plan.findings.contains { $0.code == "install.read-only" })
   }
 
   @Test func `Any other error prevents the installation`() {
@@ -112,7 +123,8 @@ import Testing
     let names = program.operations.map(\.wire.name)
     #expect(
       names == [
-        "holding", "expect", "makefolder", "stage", "put", "commit", "stage", "stream", "commit", "execute", "stage",
+        "holding", "expect", "makefolder", "stage", "put", "commit", "stage", "stream", "commit", "execute", "execute",
+        "stage",
         "put", "commit",
       ])
     #expect(program.operations[6].wire.arguments == ["/usr/local/bin/.quorate-bin"])

@@ -31,6 +31,14 @@ import Testing
     return (fixture, path, try await writer.write(to: path, isReplacing: false))
   }
 
+  @Test func `A mirror that lacks a file serves its substitute`() async throws {
+    let fixture = try await DownloadFixture()
+    defer { fixture.end() }
+    var wanted = CatalogProgram.containerd.release(Version(1, 7, 27), .amd64)
+    wanted.substitutes.append(DownloadFixture.tool)
+    #expect(try await fixture.cache().available(wanted).release == DownloadFixture.tool)
+  }
+
   @Test func `A bundle has all files, and gives them out without the server`() async throws {
     let (fixture, path, index) = try await bundle()
     defer { fixture.end() }

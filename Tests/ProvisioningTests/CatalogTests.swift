@@ -22,14 +22,15 @@ import Testing
     #expect(
       files.map(\.place) == [
         "dl.k8s.io/release/v1.33.4/bin/linux/amd64/kubelet",
-        github + "containerd/containerd/releases/download/v1.7.27/containerd-1.7.27-linux-amd64.tar.gz",
+        github + "containerd/containerd/releases/download/v1.7.27/containerd-static-1.7.27-linux-amd64.tar.gz",
         github + "opencontainers/runc/releases/download/v1.2.6/runc.amd64",
         github + "etcd-io/etcd/releases/download/v3.5.21/etcd-v3.5.21-linux-amd64.tar.gz",
       ])
     #expect(
       files.map(\.sums) == [
         "dl.k8s.io/release/v1.33.4/bin/linux/amd64/kubelet.sha256",
-        github + "containerd/containerd/releases/download/v1.7.27/containerd-1.7.27-linux-amd64.tar.gz.sha256sum",
+        github
+          + "containerd/containerd/releases/download/v1.7.27/containerd-static-1.7.27-linux-amd64.tar.gz.sha256sum",
         github + "opencontainers/runc/releases/download/v1.2.6/runc.sha256sum",
         github + "etcd-io/etcd/releases/download/v3.5.21/SHA256SUMS",
       ])

@@ -6,8 +6,15 @@ import QuorateCore
 struct NamedReleases: ReleaseFiles {
   var stated: [String: String] = [:]
   var hasImages = true
+  /// Parts of the places of files that it does not have.
+  var missing: [String] = []
 
-  func file(_ file: ReleaseFile) async throws(RunFailure) -> KeptFile { Self.stored(file.place) }
+  func file(_ file: ReleaseFile) async throws(RunFailure) -> KeptFile {
+    if missing.contains(where: { file.place.contains($0) }) { throw .notFound(file.place, status: 404, isMirror: true) }
+    return Self.stored(file.place)
+  }
+
+  func isAbsence(_ failure: RunFailure) -> Bool { failure.code == RunFailure.notFoundCode }
 
   func image(_ name: String, architecture: String) async throws(RunFailure) -> KeptFile? {
     hasImages ? Self.stored("images/\(architecture)/\(name)") : nil

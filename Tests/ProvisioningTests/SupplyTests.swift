@@ -78,6 +78,27 @@ import Testing
     #expect(installation.isEmpty)
   }
 
+  @Test(
+    arguments: [
+      ([], "1.3.6", "1.7.33"), (["-static-"], "1.3.6", "1.7.33"), (["-static-", "1.7.33", "1.3.6"], "1.3.5", "1.7.31"),
+    ] as [([String], String, String)])
+  func `Kubernetes before 1.30 gets the fixed runtime, or what an older mirror has`(
+    missing: [String], runc: String, containerd: String
+  ) async throws {
+    let needs = ["runc", "containerd"].map { HostNeed(.program($0), isMet: false) }
+    let installation = try await NamedReleases(missing: missing).supply
+      .installation(of: needs, on: .host(kubernetes: Version(1, 29)))
+    #expect(installation.items.map(\.words) == ["runc v\(runc)", "containerd v\(containerd)"])
+    #expect(installation.files.contains(InstalledUnit.containerd(Version(1, 7)).file))
+    #expect(InstalledUnit.containerd(Version(1, 7)).text.contains("\nLimitNOFILE="))
+  }
+
+  @Test func `etcd 3.4 is not installed on arm64, where it cannot start`() async throws {
+    let need = HostNeed(.program("etcd"), version: Version(3, 4, 23), isMet: false)
+    let installation = try await NamedReleases().supply.installation(of: [need], on: .host(machine: "aarch64"))
+    #expect(installation.isEmpty && installation.findings.map(\.code) == ["install.etcd-arm64"])
+  }
+
   @Test func `A mirror says which containerd it has`() async throws {
     let mirror = NamedReleases(stated: ["containerd": "1.6.20"])
     let installation = try await mirror.supply.installation(

@@ -90,6 +90,23 @@ import Testing
       } == [])
   }
 
+  @Test func `cgroup v1 is refused before a kubelet of 1.35 is installed`() async throws {
+    var member = try #require(MemberFixture.member())
+    member.kubernetesVersion = Version(1, 35)
+    let found = try await codes(member: member) {
+      ($0.hasCgroupV2, $0.version, $0.unit) = (false, nil, "LoadState=not-found\n")
+    }
+    #expect(found.contains("error host.cgroup-v1"))
+  }
+
+  @Test(arguments: [Version(3, 4, 23), Version(3, 5, 2), Version(3, 5, 19), Version(3, 6, 0)])
+  func `Nobody is told to pull a tag that does not exist`(etcd: Version) async throws {
+    var (member, host) = (try #require(MemberFixture.member()), KubeletHostAnswers())
+    (member.etcdVersion, host.image) = (etcd, "/run/containerd/containerd.sock\n")
+    let reply = try await SystemdKubelet(settings: .object([:])).service(for: member, answers: host.answers)
+    #expect(reply.findings.map { $0.fix.hasPrefix("choose a version that has an image") } == [true])
+  }
+
   @Test func `A missing image is a warning, and no answer about images is not`() async throws {
     #expect(try await codes { $0.image = "/run/containerd/containerd.sock\n" } == ["warning host.no-image"])
     #expect(try await codes { $0.image = "" } == [])

@@ -12,6 +12,8 @@ struct FilesOnHost: Sendable, Hashable {
   var seen: [String: ObservedFile] = [:]
   /// The SHA-256 of each regular file, by path.
   var sums: [String: String] = [:]
+  /// The files that cannot be written, each with the folder that prevents it.
+  var readOnly: [String: String] = [:]
 
   func file(_ path: String) -> ObservedFile { seen[path] ?? .absent }
 
@@ -34,7 +36,8 @@ struct FilesOnHost: Sendable, Hashable {
   private static func look(at question: Question, _ session: HostSession) async throws(RunFailure) -> FilesOnHost {
     let (files, others) = (question.files, question.others)
     guard !files.isEmpty || !others.isEmpty else { return FilesOnHost() }
-    let sums = HostCommand(["sha256sum", "--"] + files, timeoutSeconds: 120, summary: "read the files' sums")
+    let sums = HostCommand(
+      ["sh", "-c", lookText, "quorate"] + files, timeoutSeconds: 120, summary: "read the files' sums")
     var there = FilesOnHost()
     do {
       var answer = try await session.perform(
@@ -43,7 +46,7 @@ struct FilesOnHost: Sendable, Hashable {
       for reply in answer.replies {
         switch reply {
         case .files(let found): there.seen = found.mapValues { $0.file }
-        case .command(_, let output): there.sums = Self.sums(output)
+        case .command(_, let output): (there.sums, there.readOnly) = (Self.sums(output), Self.readOnly(output))
         default: break
         }
       }
@@ -51,10 +54,25 @@ struct FilesOnHost: Sendable, Hashable {
     return there
   }
 
+  /// Prints the sums. For a file whose nearest existing folder cannot be written, it prints `!FOLDER`, a tab and the file.
+  static let lookText =
+    #"sha256sum -- "$@"; for f do d=${f%/*}; until [ -e "$d/" ] || [ -z "$d" ]; do d=${d%/*}; done; "#
+    + #"[ -w "$d/" ] || printf '!%s\t%s\n' "${d:-/}" "$f"; done"#
+
+  /// Reads the lines of ``lookText`` that begin with `!`.
+  static func readOnly(_ output: [UInt8]) -> [String: String] {
+    var folders: [String: String] = [:]
+    for line in String(decoding: output, as: UTF8.self).split(separator: "\n") where line.first == "!" {
+      let parts = line.dropFirst().split(separator: "\t").map(String.init)
+      if parts.count == 2 { folders[parts[1]] = parts[0] }
+    }
+    return folders
+  }
+
   /// Reads what `sha256sum` prints: the sum, two characters, and the path.
   static func sums(_ output: [UInt8]) -> [String: String] {
     var sums: [String: String] = [:]
-    for line in output.split(separator: 10) where line.count > 66 {
+    for line in output.split(separator: 10) where line.count > 66 && line.first != UInt8(ascii: "!") {
       sums[String(decoding: line.dropFirst(66), as: UTF8.self)] = String(decoding: line.prefix(64), as: UTF8.self)
     }
     return sums

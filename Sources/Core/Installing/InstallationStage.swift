@@ -9,7 +9,7 @@ struct InstallationStage {
     for host in input.hosts {
       guard let planned = input.installations[host.host.name] else { continue }
       let work = HostInstalling(host: host, planned: planned)
-      findings += planned.installation.findings + work.foreignFiles
+      findings += planned.installation.findings + work.foreignFiles + work.readOnlyFolders
       if !work.steps.isEmpty { hosts.append(HostSteps(host: host.host.name, steps: work.steps)) }
     }
   }
@@ -78,6 +78,25 @@ struct HostInstalling {
       fix: "if nobody needs it, move it away; otherwise install what the host lacks yourself")
   }
 
+  /// Errors about the folders in which a file is to be written, but cannot be.
+  var readOnlyFolders: [Finding] {
+    Set(writes.compactMap { planned.there.readOnly[$0.file.path] }).sorted().map { folder in
+      Finding(
+        .error, code: "install.read-only", host: host.host.name, what: "nothing can be installed in \(folder)",
+        why: "its file system is read-only, or this user may not write there",
+        fix: "make the folder writable, or install what the host lacks yourself")
+    }
+  }
+
+  /// Runs each program once, so that one which cannot run here fails with its own message, and not in a unit's log.
+  private var trials: [Step] {
+    planned.installation.items.compactMap { item in
+      planned.installation.files.first { $0.path.hasSuffix("/\(item.name)") && $0.mode & 0o100 != 0 }.map { file in
+        .execute(HostCommand([file.path, "--version"], summary: "check that \(item.name) runs"))
+      }
+    }
+  }
+
   /// The steps; empty: there is nothing to do.
   var steps: [Step] {
     let installation = planned.installation
@@ -104,7 +123,7 @@ struct HostInstalling {
     // The record is there before anything that it names.
     steps.append(write(begun, over: host.seen(path), "what is installed, for quorate reset"))
     steps += preparation.map(Step.execute) + make(folders.filter { !own.contains($0) })
-    steps += writes.map { .write($0.change) } + activation.map(Step.execute)
+    steps += writes.map { .write($0.change) } + trials + activation.map(Step.execute)
     guard begun != begun.completed else { return steps }
     let seen = ObservedFile(
       kind: .regular, mode: 0o600, owner: owner, fingerprint: ObservedFile.planned, content: begun.json)

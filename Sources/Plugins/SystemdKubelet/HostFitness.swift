@@ -1,4 +1,5 @@
 internal import QuorateContracts
+internal import QuorateKubeadm
 internal import QuorateSystemd
 
 /// What prevents a host from running etcd's static pod under its own kubelet, and what is worth knowing.
@@ -125,7 +126,9 @@ struct HostFitness {
             .noSwap,
             orElse: "run swapoff -a and remove it from /etc/fstab, or set serviceManager.with.failSwapOn to false")))
     }
-    if let version = host.version, version >= Version(1, 35), !host.hasCgroupV2,
+    // A kubelet that is about to be installed counts too.
+    let coming = needs.first { $0.kind == .program("kubelet") && !$0.isMet }?.version
+    if [host.version, coming].contains(where: { $0.map { $0 >= Version(1, 35) } == true }), !host.hasCgroupV2,
       settings.failsOnCgroupV1 || settings.form == .guide
     {
       found.append(
@@ -201,7 +204,15 @@ struct HostFitness {
             + "keys",
           fix: "quorate apply gives it a configuration that closes this"))
     }
-    if host.hasImage == false {
+    if host.hasImage == false, member.imageTag == nil, member.imageRepository == nil,
+      let other = KubernetesRelease.substitute(forUnpublishedEtcd: member.etcdVersion)
+    {
+      found.append(
+        finding(
+          .warning, "host.no-image", "the image \(member.image) is not on the host",
+          why: "the kubelet cannot pull it either: Kubernetes has not published that tag",
+          fix: "choose a version that has an image, such as \(other); or set etcd.imageRepository and etcd.imageTag"))
+    } else if host.hasImage == false {
       found.append(
         finding(
           .warning, "host.no-image", "the image \(member.image) is not on the host",

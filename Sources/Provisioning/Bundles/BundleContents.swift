@@ -13,13 +13,8 @@ struct BundleContents: Sendable {
   /// The versions of the programs that come from GitHub, by their projects' names. etcd is left out: the cluster has its version.
   var versions: [String: String] {
     var versions: [String: String] = [:]
-    for file in files {
-      // github.com/containerd/containerd/releases/download/v1.7.27/…
-      let parts = file.place.split(separator: "/").map(String.init)
-      guard parts.count > 5, parts[3] == "releases", parts[4] == "download", parts[2] != "etcd",
-        let version = Version(parts[5])
-      else { continue }
-      versions[parts[2]] = version.description
+    for (project, version) in files.compactMap(\.githubRelease) where project != "etcd" {
+      versions[project] = version.description
     }
     return versions
   }

@@ -24,6 +24,8 @@ struct BundleFile: ReleaseFiles {
     return try await take(entry)
   }
 
+  func isAbsence(_ failure: RunFailure) -> Bool { failure.code == RunFailure.notInBundleCode }
+
   func image(_ name: String, architecture: String) async throws(RunFailure) -> KeptFile? {
     let index = try await index()
     if let entry = index.files.first(where: { $0.image == name }), index.architecture == architecture {
@@ -60,9 +62,11 @@ struct BundleFile: ReleaseFiles {
 }
 
 extension RunFailure {
+  fileprivate static let notInBundleCode = "install.not-in-bundle"
+
   fileprivate static func notInBundle(_ name: String, _ path: String, _ index: BundleIndex) -> RunFailure {
     RunFailure(
-      code: "install.not-in-bundle", what: "the bundle \(path) does not have \(name)",
+      code: notInBundleCode, what: "the bundle \(path) does not have \(name)",
       why: "it is for Kubernetes \(index.kubernetes) with etcd \(index.etcd) on \(index.architecture)",
       fix: "make one for this cluster: quorate bundle make --kubernetes-version VERSION --etcd-version VERSION")
   }

@@ -20,8 +20,11 @@ struct BundleWriter: Sendable {
       guard !entries.contains(where: { $0.place == place }) else { return }
       entries.append(BundleIndex.Entry(place: place, image: image, bytes: file.count, sha256: file.sha256))
     }
-    for file in contents.files {
-      add(file.place, try await cache.file(file))
+    var contents = contents
+    for (index, wanted) in contents.files.enumerated() {
+      let (file, kept) = try await cache.available(wanted)
+      contents.files[index] = file
+      add(file.place, kept)
       add(file.sums, try await cache.sums(of: file))
     }
     for name in contents.images {

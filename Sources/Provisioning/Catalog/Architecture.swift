@@ -13,6 +13,16 @@ enum Architecture: String, Sendable, CaseIterable {
     }
   }
 
+  /// An error if a release of etcd does not start on this processor (`checkSupportArch` in `etcdmain/etcd.go`).
+  func finding(aboutEtcd version: Version, host: String) -> Finding? {
+    guard self == .arm64, version < Version(3, 5) else { return nil }
+    return Finding(
+      .error, code: "install.etcd-arm64", host: host, what: "etcd \(version) does not start on arm64",
+      why: "etcd supports that processor since 3.5",
+      fix: "for a new cluster, set etcd.version to 3.5 or later; otherwise install etcd yourself, and set "
+        + "ETCD_UNSUPPORTED_ARCH=arm64 for its service")
+  }
+
   /// What a machine of another kind is told.
   static func finding(about machine: String, host: String? = nil) -> Finding {
     Finding(

@@ -25,9 +25,15 @@ enum CatalogProgram: String, Sendable, CaseIterable {
       let place = "dl.k8s.io/release/v\(version)/bin/linux/\(name)/kubelet"
       return ReleaseFile(place: place, sums: place + ".sha256")
     case .containerd:
-      let place =
-        "github.com/containerd/containerd/releases/download/v\(version)/containerd-\(version)-linux-\(name).tar.gz"
-      return ReleaseFile(place: place, sums: place + ".sha256sum")
+      // The usual archive needs glibc 2.34, which RHEL 8, Ubuntu 20.04 and Amazon Linux 2 lack.
+      func archive(_ kind: String) -> ReleaseFile {
+        let place =
+          "github.com/containerd/containerd/releases/download/v\(version)/\(kind)-\(version)-linux-\(name).tar.gz"
+        return ReleaseFile(place: place, sums: place + ".sha256sum")
+      }
+      var file = archive("containerd-static")
+      file.substitutes = [archive("containerd")]
+      return file
     case .runc:
       let folder = "github.com/opencontainers/runc/releases/download/v\(version)/"
       return ReleaseFile(place: folder + "runc." + name, sums: folder + "runc.sha256sum")

@@ -22,35 +22,39 @@ struct InstalledUnit: Sendable, Hashable {
   }
 
   /// containerd. The unit loads the kernel module `overlay`, which some kernels have built in.
-  static let containerd = InstalledUnit(
-    name: "containerd.service",
-    text: """
-      # Quorate has installed containerd, and writes this file.
-      [Unit]
-      Description=containerd container runtime
-      Documentation=https://containerd.io
-      After=network.target local-fs.target
+  ///
+  /// Before 2.0, containerd and its containers keep the unit's limit of open files, which is 1,024 unless it is set.
+  static func containerd(_ version: Version) -> InstalledUnit {
+    InstalledUnit(
+      name: "containerd.service",
+      text: """
+        # Quorate has installed containerd, and writes this file.
+        [Unit]
+        Description=containerd container runtime
+        Documentation=https://containerd.io
+        After=network.target local-fs.target
 
-      [Service]
-      Type=notify
-      ExecStartPre=-/sbin/modprobe overlay
-      ExecStart=/usr/local/bin/containerd
-      Restart=always
-      RestartSec=5
-      # Containers have cgroups of their own below this one, and keep running while containerd restarts.
-      Delegate=yes
-      KillMode=process
-      # These limits would be passed on to all containers.
-      LimitNPROC=infinity
-      LimitCORE=infinity
-      TasksMax=infinity
-      OOMScoreAdjust=-999
+        [Service]
+        Type=notify
+        ExecStartPre=-/sbin/modprobe overlay
+        ExecStart=/usr/local/bin/containerd
+        Restart=always
+        RestartSec=5
+        # Containers have cgroups of their own below this one, and keep running while containerd restarts.
+        Delegate=yes
+        KillMode=process
+        # These limits would be passed on to all containers.
+        \(version < Version(2, 0) ? "LimitNOFILE=1048576\n" : "")LimitNPROC=infinity
+        LimitCORE=infinity
+        TasksMax=infinity
+        OOMScoreAdjust=-999
 
-      [Install]
-      WantedBy=multi-user.target
+        [Install]
+        WantedBy=multi-user.target
 
-      """,
-    beforeRemoval: RuntimeCommands.emptyContainerd, afterRemoval: [RuntimeCommands.unmount])
+        """,
+      beforeRemoval: RuntimeCommands.emptyContainerd, afterRemoval: [RuntimeCommands.unmount])
+  }
 
   /// The kubelet. As with its package, it does not start before someone has configured it: without a configuration it would
   /// let everyone in on port 10250.

@@ -23,8 +23,8 @@ enum ReleaseCatalog {
     let runtime = try RuntimeVersions(kubernetes: kubernetes, stated: versions)
     return [
       CatalogProgram.kubelet.release(kubernetes, architecture),
-      CatalogProgram.containerd.release(runtime.containerd, architecture),
-      CatalogProgram.runc.release(runtime.runc, architecture),
+      runtime.release(of: .containerd, architecture),
+      runtime.release(of: .runc, architecture),
       CatalogProgram.etcd.release(etcd, architecture),
     ]
   }

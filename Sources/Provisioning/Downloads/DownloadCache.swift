@@ -54,6 +54,11 @@ final class DownloadCache: ReleaseFiles {
     try await CancellableWork.run { [self] stop throws(RunFailure) in try take(file, stop) }
   }
 
+  /// A mirror in a bucket answers 403 for a file that it does not have.
+  func isAbsence(_ failure: RunFailure) -> Bool {
+    failure.code == RunFailure.notFoundCode || mirror != nil && failure.code == RunFailure.refusedCode
+  }
+
   func origin(of file: ReleaseFile) -> String { mirror.map(Self.server) ?? Self.server("https://" + file.place) }
 
   func origin(ofImage name: String) -> String {

@@ -19,10 +19,13 @@ extension RunFailure {
         ? "put the file on the mirror, at that place" : "check that the version exists: open the address in a browser")
   }
 
+  /// The code of ``refused(_:status:)``.
+  static let refusedCode = "install.refused"
+
   /// The server answers, but not with the file.
   static func refused(_ address: String, status: Int) -> RunFailure {
     RunFailure(
-      code: "install.refused", what: "the server does not give out \(address)", why: "it answers with status \(status)",
+      code: refusedCode, what: "the server does not give out \(address)", why: "it answers with status \(status)",
       fix: status == 407
         ? "name the proxy's user and password in https_proxy"
         : "try again later, or name a mirror (install.mirror)")

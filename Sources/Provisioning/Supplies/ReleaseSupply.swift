@@ -53,21 +53,27 @@ struct ReleaseSupply: ProgramSupply {
       let runtime = try RuntimeVersions(kubernetes: system.kubernetesVersion, stated: stated)
       for need in unmet.programs {
         let version: Version
+        var release: ReleaseFile?
         switch need.program {
         case .kubelet:
           version = need.version ?? system.kubernetesVersion
           units.append(.kubelet)
         case .containerd:
-          version = runtime.containerd
-          units.append(.containerd)
+          (version, release) = (runtime.containerd, runtime.release(of: .containerd, architecture))
+          units.append(.containerd(version))
           result.files.append(
             DesiredFile(
               path: ContainerdConfiguration.path, mode: 0o644, owner: .root,
               text: ContainerdConfiguration.text(version, sandboxImage: system.sandboxImage)))
-        case .runc: version = runtime.runc
-        case .etcd: version = need.version ?? system.etcdVersion
+        case .runc: (version, release) = (runtime.runc, runtime.release(of: .runc, architecture))
+        case .etcd:
+          version = need.version ?? system.etcdVersion
+          if let finding = architecture.finding(aboutEtcd: version, host: system.host) {
+            return HostInstallation(findings: [finding])
+          }
         }
-        try await add(need.program, version, architecture, to: &result)
+        let wanted = release ?? need.program.release(version, architecture)
+        try await add(need.program, version, architecture, from: wanted, to: &result)
       }
     }
     if unmet.hasSwap {
@@ -85,10 +91,11 @@ struct ReleaseSupply: ProgramSupply {
 
   /// Fetches a program, and adds those of its files that go to the host.
   private func add(
-    _ program: CatalogProgram, _ version: Version, _ architecture: Architecture, to result: inout HostInstallation
+    _ program: CatalogProgram, _ version: Version, _ architecture: Architecture, from wanted: ReleaseFile,
+    to result: inout HostInstallation
   ) async throws(RunFailure) {
-    let release = program.release(version, architecture)
-    let published = try await files.file(release)
+    let (release, published) = try await files.available(wanted)
+    let version = release.githubRelease?.version ?? version
     let parts = program.parts(version, architecture)
     let members = parts.compactMap(\.member)
     var unpacked: [String: KeptFile] = [:]

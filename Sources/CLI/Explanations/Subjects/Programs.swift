@@ -16,6 +16,11 @@ extension ExplanationSubject {
       The host's distribution has neither apt nor dnf, so Quorate cannot install its packages.
       fix: Let Quorate bring the projects' own releases: `install.from: upstream`.
 
+      install.etcd-arm64
+      etcd before 3.5 refuses to start on arm64 unless the variable ETCD_UNSUPPORTED_ARCH is set.
+      fix: For a new cluster, set `etcd.version` to 3.5 or later. Otherwise install etcd yourself, and set
+      ETCD_UNSUPPORTED_ARCH=arm64 for its service.
+
       install.foreign-file
       A file that is to be installed is there already with another content, and Quorate replaces only what it has installed
       itself.
@@ -50,6 +55,10 @@ extension ExplanationSubject {
       install.program
       The service manager asks for a program that Quorate does not know how to install.
       fix: Install it on the host yourself.
+
+      install.read-only
+      Programs are to be installed in a folder that cannot be written. On Flatcar, for example, all of /usr is read-only.
+      fix: Make the folder writable, or install the programs in the way that the distribution provides.
 
       install.unreadable-record
       The host's list of programs that Quorate has installed there, `/etc/kubernetes/quorate/installed.json`, cannot be read.
