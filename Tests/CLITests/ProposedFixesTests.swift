@@ -76,6 +76,22 @@ import Testing
     #expect(count > 150)
   }
 
+  /// What deletes data for good, or takes a rule or a version from an example instead of from the user's cluster.
+  private static let harmful = [
+    "--delete-data", "kubeadm reset", "uninstall", "rm -r", "rm -f", "mkfs", "purge", "kubectl delete", "etcdctl del",
+    "--force-new-cluster", "prune --keep", "--to 3.", "--to v1.",
+  ]
+
+  @Test func `No fix destroys data if it is typed while Quorate's guess is wrong`() throws {
+    // A reset that the user has asked for says what it keeps, and how to delete that too.
+    let ofReset: Set = ["ResetPlanner.swift", "reset.keeps"]
+    for (place, text) in try Self.cures() {
+      for words in Self.harmful where text.contains(words) {
+        #expect(words == "--delete-data" && ofReset.contains(place), "\(place): \(words) in \"\(text)\"")
+      }
+    }
+  }
+
   @Test func `A command in a sentence ends where the sentence continues`() {
     func canBeTyped(_ text: String) -> [Bool] { ProposedCommand.all(in: text).map(\.canBeTyped) }
     #expect(canBeTyped("see quorate health; quorate apply starts members that are down") == [true, true])

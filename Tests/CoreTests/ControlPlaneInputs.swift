@@ -25,6 +25,8 @@ struct ControlPlaneInputs {
   /// The endpoints in the ConfigMap.
   var configured = urls(1, 2, 3)
   var use: KubernetesUse? = KubernetesUse(holdsObjects: true)
+  var useFailure: String?
+  var isAuthorityUnknown = false
   var failures: [RunFailure] = []
   var now = Instant(secondsSinceEpoch: -100_000_000)
   var change: (inout ClusterSpec) -> Void = { _ in }
@@ -92,10 +94,11 @@ struct ControlPlaneInputs {
   private func plane(of input: PlanInput) -> ControlPlane {
     let members = MemberEndpoints(input.spec, others: input.otherHosts, input.observation)
     let terms = APIServerNode.Terms(
-      members: members, authority: Array("ca".utf8), use: use, toolkit: AuthoritiesByName(), now: now)
+      members: members, authority: isAuthorityUnknown ? nil : Array("ca".utf8), use: use, toolkit: AuthoritiesByName(),
+      now: now, isAuthorityUnknown: isAuthorityUnknown)
     return ControlPlane(
       nodes: zip(input.spec.controlPlane, nodes).map { APIServerNode($0, observed($1, as: $0.name), terms) },
-      failures: failures, use: use, spec: input.spec, members: members, now: now)
+      failures: failures, use: use, useFailure: useFailure, spec: input.spec, members: members, now: now)
   }
 
   private func observed(_ node: Node, as name: String) -> ObservedHost {

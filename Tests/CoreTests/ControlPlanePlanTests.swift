@@ -127,6 +127,20 @@ import Testing
     #expect(inputs.plane.faults.first?.fix.contains("quorate restore") == true)
   }
 
+  @Test func `No restore is proposed for a cluster whose contents could not be looked at`() {
+    let lost = Node(state: "not-running", authority: "lost", certificate: "client-of-lost")
+    #expect(Inputs(nodes: [lost], use: nil).plane.faults.map { $0.fix.contains("restore") } == [false])
+  }
+
+  @Test func `Members that do not say who uses them are not taken for unused`() {
+    #expect(codes(Inputs(nodes: [], use: nil, useFailure: "timeout").plane.findings) == ["control-plane.unseen"])
+  }
+
+  @Test func `A node is not said to trust another CA while the members' CA cannot be read`() {
+    let node = Inputs(nodes: [Node()], use: nil, isAuthorityUnknown: true).plane.nodes[0]
+    #expect(node.trust == .unknown && node.pairFault == nil && node.link == .direct)
+  }
+
   @Test func `An API server that knows only members of the past gets today's`() {
     let inputs = Inputs(nodes: [Node(endpoints: Inputs.urls(7, 8, 9), state: "not-running")])
     #expect(codes(inputs.plane.faults) == ["control-plane.cut-off"])
@@ -153,6 +167,25 @@ import Testing
       var plan = Planner(input).plan(.pauseMember(host))
       plan.include(inputs.plane)
       #expect(!plan.isEmpty && codes(plan.findings.filter(\.isOfControlPlane)) == expected)
+    }
+  }
+
+  @Test(arguments: [false, true])
+  func `A node that cannot be looked at closes the gate, unless downtime is accepted`(accepts: Bool) async throws {
+    try await TemporaryFolder.with { folder in
+      let inputs = Inputs(nodes: [Node()])
+      let node = inputs.input.spec.controlPlane[0]
+      let session = HostSession(
+        host: node, transport: ShellTransport(shell: "false"), opened: OpenReply(connection: ConnectionHandle(id: 1)))
+      let execution = PlanExecution(
+        plan: inputs.plan(), settings: try TrialRun(in: folder).execution.settings, sessions: [node.name: session],
+        stop: StopSignal())
+      // So it does not wait for the node.
+      execution.stop.request()
+      let failure = await execution.stranding(
+        by: HostSteps(host: "a", steps: [.execute(HostCommand(["stop"]))]), GateRule(acceptsDowntime: accepts),
+        in: .leaving, inputs.input.observation)
+      #expect(failure?.code == (accepts ? nil : "gate.closed"))
     }
   }
 

@@ -147,7 +147,7 @@ import Testing
     #expect(finding.severity == .error && finding.code == "cluster.half-founded")
     #expect(
       finding.what == "a has data of a cluster that was created with other addresses: c at 10.0.0.3:2380")
-    #expect(finding.fix.contains("quorate reset --delete-data prod, then run quorate apply"))
+    #expect(finding.fix.contains("quorate reset, which keeps the data"))
   }
 
   @Test func `A member that lost its data before founding was finished is not founded again`() throws {

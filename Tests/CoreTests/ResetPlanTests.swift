@@ -15,6 +15,7 @@ import Testing
       Finding(.error, code: "cluster.half-founded", host: "a", what: "a has data of a cluster that c had no part in")
     ]
     let whole = Planner(input).reset(ResetRequest(deletesData: true))
+    #expect(!Planner(input).reset(ResetRequest()).isRefused)
     #expect(!whole.isRefused && whole.stages.contains { $0.id == .reset }, "\(whole.findings)")
     #expect(Planner(input).reset(ResetRequest(hosts: ["a"], deletesData: true)).isRefused)
   }

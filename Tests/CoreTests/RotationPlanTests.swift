@@ -52,6 +52,16 @@ import Testing
     Planner(input).rotate(RotationRequest(until: until)).findings.first { $0.code == code }?.severity
   }
 
+  @Test(arguments: [false, true])
+  func `Without either key, finishing and undoing do not point at each other`(undoes: Bool) {
+    var begun = input(trusted: ["old new", "old new", "old new"], named: "new")
+    begun.spec.authority.keyAt = .firstHost
+    begun.rotation?.newKey = nil
+    begun.rotation?.oldKey = nil
+    let findings = Planner(begun).rotate(RotationRequest(undoes: undoes)).findings
+    #expect(findings.filter { $0.code == "ca.key-missing" }.map { $0.fix.contains("rotate-ca") } == [false])
+  }
+
   // MARK: the control plane
 
   @Test func `A control plane that the configuration does not name is not cut off by a new CA`() {

@@ -116,6 +116,14 @@ import Testing
     #expect(upgrade.stages.map(\.id) == [.update])
   }
 
+  @Test func `Authentication that no member reports is not taken for off`() throws {
+    let changed = try input(
+      running: ["3.4.23", "3.4.23", "3.4.23"], wanted: Version(3, 5, 16), program: Version(3, 5, 16))
+    var request = UpgradeRequest(etcd: Version(3, 5, 16))
+    request.isAuthenticationUnknown = true
+    #expect(Planner(changed).upgrade(request).findings.contains { $0.code == "upgrade.authentication" })
+  }
+
   @Test(arguments: [
     ("3.4.23", Version(3, 5, 1), ["error upgrade.faulty"]),
     ("3.5.16", Version(3, 5, 9), ["warning upgrade.older-release"]),

@@ -71,6 +71,13 @@ import Testing
     #expect(ending.text == call + " image.tar\n", "\(ending.errorText)")
   }
 
+  @Test(arguments: [true, false])
+  func `A containerd that does not list its containers is not taken for empty`(isActive: Bool) async throws {
+    let command = try #require(RuntimeCommands.emptyContainerd.first?.arguments.last)
+    let fakes = "ctr() { return 1; }; systemctl() { \(isActive); }; "
+    #expect(await LocalProgram.run(["sh", "-c", fakes + command]).status == (isActive ? 1 : 0))
+  }
+
   @Test func `What a host has already is not brought`() async throws {
     let met = [HostNeed].ofBareHost.map { need in HostNeed(need.kind, version: need.version, isMet: true) }
     let installation = try await NamedReleases().supply.installation(of: met, on: .host())

@@ -126,7 +126,7 @@ struct ExportCertsCommand: AsyncParsableCommand {
         let identity = await driver.run.identity(of: node)
         served.append((node, identity))
         let authority = placed.first { $0.path == node.layout.authorityCertificate }?.change
-        if authority == .replaced || authority == .added && identity.hasAPIServer == true {
+        if authority == .replaced || authority == .added && identity.hasAPIServer != false {
           untrusting.append(node.name)
         }
       } catch { failures.append(error) }

@@ -113,7 +113,7 @@ struct PluginsNewCommand: AsyncParsableCommand {
     guard access(path, F_OK) != 0 else {
       throw RunFailure(
         code: "plugin.exists", what: "`\(path)` already exists", why: "nothing is overwritten",
-        fix: "choose another name, or remove it")
+        fix: "choose another name, or move it away")
     }
     let staged = "\(path).\(getpid())"
     func failure(_ what: String) -> RunFailure {

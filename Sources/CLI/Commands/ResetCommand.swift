@@ -42,7 +42,7 @@ struct ResetCommand: AsyncParsableCommand {
       throw refuse(
         "cluster-name", "--delete-data names \(deleteData), but the cluster is \(spec.name)",
         why: "the name confirms which cluster's data is deleted",
-        fix: "give --delete-data \(spec.name), if that is the one")
+        fix: "check which cluster you mean, and name its configuration with -f: this one is not for \(deleteData)")
     }
     // Blanks or commas are between them. What names nothing stays, and is refused: no host at all would mean every one.
     let hosts = try hosts.flatMap { text -> [String] in

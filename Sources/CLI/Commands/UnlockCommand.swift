@@ -28,7 +28,7 @@ struct UnlockCommand: AsyncParsableCommand {
         RunFailure(
           code: "usage.cluster-name", what: "--force names \(force), but the cluster is \(spec.name)",
           why: "the name confirms which cluster's lock is taken away",
-          fix: "give --force \(spec.name), if that is the one"),
+          fix: "check which cluster you mean, and name its configuration with -f: this one is not for \(force)"),
         now: "nothing was changed on any host")
       throw console.end(ExitStatus.usage.code)
     }

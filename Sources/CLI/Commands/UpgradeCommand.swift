@@ -83,8 +83,11 @@ struct UpgradeCommand: AsyncParsableCommand {
         guard failures.isEmpty else { throw ExitStatus(of: failures.map(\.code)).code }
         var missing: [String: [String]] = [:]
         for host in images where !host.missing.isEmpty { missing[host.host] = host.missing }
-        return UpgradeRequest(
-          etcd: etcd, missingImages: missing, isAuthenticationEnabled: await driver.run.isAuthenticationEnabled())
+        let authentication = await driver.run.authenticationState()
+        var request = UpgradeRequest(
+          etcd: etcd, missingImages: missing, isAuthenticationEnabled: authentication == true)
+        request.isAuthenticationUnknown = authentication == nil ? true : nil
+        return request
       }
     } catch { throw driver.fail(error, now: "nothing was changed on any host") }
   }

@@ -22,7 +22,9 @@ struct TargetVersion: ExpressibleByArgument, Equatable {
       throw RunFailure(
         code: "config.image-tag", what: "the configuration sets the image's tag itself (etcd.imageTag): \(tag)",
         why: "another version would not change it",
-        fix: "set the new tag there, then name etcd's version: quorate upgrade --to 3.5.32; or remove it")
+        fix:
+          "set the new tag there, then name the version of etcd that it has: quorate upgrade --to VERSION; or remove the tag"
+      )
     }
     guard isKubernetes else {
       spec.etcdVersion = version
@@ -32,7 +34,7 @@ struct TargetVersion: ExpressibleByArgument, Equatable {
       throw RunFailure(
         code: "usage.version", what: "Kubernetes \(version) is not known",
         why: "it is older or newer than the versions that are",
-        fix: "name a version of etcd instead: --to 3.5.32")
+        fix: "name a known one, or a version of etcd instead; quorate status shows the one that runs")
     }
     spec.kubernetesVersion = version
     return spec

@@ -1,6 +1,6 @@
 extension ClusterAssessment {
-  /// Whether etcd's own authentication is on; false if no member says.
-  func isAuthenticationEnabled() async -> Bool {
+  /// Whether etcd's own authentication is on; nil if no member says.
+  func isAuthenticationEnabled() async -> Bool? {
     for host in settings.spec.hosts {
       guard let session = sessions[host.name] else { continue }
       let answer = try? await MemberAccess(makeClient: settings.etcdClients).call(session) {
@@ -8,6 +8,6 @@ extension ClusterAssessment {
       }
       if let answer { return answer }
     }
-    return false
+    return nil
   }
 }

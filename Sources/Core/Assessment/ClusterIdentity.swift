@@ -158,8 +158,8 @@ struct ClusterIdentity: Sendable, Hashable {
           .error, code: "cluster.half-founded", host: member.name,
           what: "\(member.name) has data of a cluster \(other)",
           why: "no member of that cluster serves, and creating it again would make a second one",
-          fix: "if nothing is in it yet, remove it: quorate reset --delete-data \(spec.name), then run quorate apply; "
-            + "otherwise put back the hosts and addresses it was created with, and run quorate apply"))
+          fix: "put back the hosts and addresses it was created with, and run quorate apply. To start over instead: "
+            + "quorate reset, which keeps the data; then move that data aside, and run quorate apply"))
     }
   }
 }

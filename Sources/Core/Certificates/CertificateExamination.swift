@@ -165,7 +165,7 @@ struct CertificateExamination {
       Finding(
         .error, code: "certificate.mode", host: host, what: "users other than the owner can use \(key.path)",
         why: "its mode is \(key.file.mode.octalText), not 0600: anyone who reads it can join the cluster",
-        fix: (key.isAtHome ? "quorate apply sets the mode" : "remove it there")
+        fix: (key.isAtHome ? "quorate apply sets the mode" : "move it off that host, to a safe place")
           + "; if somebody may have read it, replace the CA: quorate certs rotate-ca")
     ]
   }

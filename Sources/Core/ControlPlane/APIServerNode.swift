@@ -17,7 +17,7 @@ package struct APIServerNode: Sendable {
   /// Which CA its kube-apiserver trusts for etcd.
   package enum Trust: String, Sendable {
     case cluster, other, missing
-    /// It reads its files from other paths than kubeadm's.
+    /// It reads its files from other paths than kubeadm's, or one of the two CAs could not be read.
     case unknown
   }
 
@@ -35,6 +35,8 @@ package struct APIServerNode: Sendable {
   package let certificateEnd: Instant?
   /// Why the members refuse its client pair; nil: they take it, or that is not known.
   let pairFault: String?
+  /// Whether its files for etcd are where kubeadm puts them.
+  let hasUsualPaths: Bool
   let observed: ObservedHost
   let manifest: APIServerManifest?
   /// Nil if the look failed.
@@ -50,6 +52,8 @@ package struct APIServerNode: Sendable {
     let use: KubernetesUse?
     let toolkit: any CertificateToolkit
     let now: Instant
+    /// Whether a host that could not be looked at may have that file.
+    var isAuthorityUnknown = false
   }
 
   init(_ host: HostSpec, _ observed: ObservedHost, _ terms: Terms) {
@@ -71,7 +75,7 @@ package struct APIServerNode: Sendable {
     ]
     let hasUsualPaths = paths.allSatisfy { flags[$0.key] ?? $0.value == $0.value }
     let trust = hasUsualPaths ? Self.trust(observed.answers.file(layout.authorityCertificate), terms) : .unknown
-    self.trust = trust
+    (self.hasUsualPaths, self.trust) = (hasUsualPaths, trust)
     (certificateEnd, pairFault) = hasUsualPaths ? Self.pair(on: observed, layout, terms) : (nil, nil)
 
     let isListed = terms.use?.apiServers.contains { Self.has($0, host, flags) } == true
@@ -146,7 +150,7 @@ package struct APIServerNode: Sendable {
 
   private static func trust(_ file: ObservedFile, _ terms: Terms) -> Trust {
     guard file.kind != .absent else { return .missing }
-    guard let content = file.content else { return .unknown }
+    guard let content = file.content, !terms.isAuthorityUnknown else { return .unknown }
     let certificates = { (bytes: [UInt8]) in Set((try? terms.toolkit.certificates(in: bytes)) ?? []) }
     return certificates(content).isDisjoint(with: certificates(terms.authority ?? [])) ? .other : .cluster
   }
@@ -156,7 +160,7 @@ package struct APIServerNode: Sendable {
     guard let content = file.content else { return (nil, file.kind == .absent ? "is missing" : nil) }
     guard let parsed = try? terms.toolkit.parse(certificate: content) else { return (nil, "cannot be read") }
     let fault: String? =
-      if terms.authority.map({ terms.toolkit.isIssued(content, by: $0) }) != true {
+      if !terms.isAuthorityUnknown, terms.authority.map({ terms.toolkit.isIssued(content, by: $0) }) != true {
         "is from another CA"
       } else if parsed.validity(at: terms.now) == .expired {
         "expired on \(parsed.notAfter.dayText)"

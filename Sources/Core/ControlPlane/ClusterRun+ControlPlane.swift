@@ -84,8 +84,9 @@ extension ClusterAssessment {
     let spec = settings.spec
     let members = MemberEndpoints(
       spec, others: settings.otherHosts, survey.cluster(spec, besides: settings.otherHosts))
+    let (use, useFailure) = await kubernetesUse(survey, serving: members.serving)
     var plane = ControlPlane(
-      failures: failures, use: await kubernetesUse(survey, serving: members.serving),
+      failures: failures, use: use, useFailure: useFailure,
       isStacked: !StackedMembers(spec.hosts, survey.observed).isEmpty, spec: spec, members: members,
       now: Instant(secondsSinceEpoch: Int64(settings.wallClock())))
     guard plane.isConfigured else { return plane }
@@ -96,24 +97,34 @@ extension ClusterAssessment {
     }.first
     if authority == nil { authority = try broughtCertificate() }
     let terms = APIServerNode.Terms(
-      members: members, authority: authority, use: plane.use, toolkit: settings.toolkit, now: plane.now)
+      members: members, authority: authority, use: plane.use, toolkit: settings.toolkit, now: plane.now,
+      isAuthorityUnknown: authority == nil && spec.hosts.contains { survey.observed[$0.name] == nil })
     plane.nodes = spec.controlPlane.compactMap { node in
       survey.observed[node.name].map { APIServerNode(node, $0, terms) }
     }
     return plane
   }
 
-  /// What the first host's member told its survey; or else what another one says to this side. Nil if none can be asked.
-  private func kubernetesUse(_ survey: ClusterRun.SurveyResult, serving: Set<String>) async -> KubernetesUse? {
+  /// What the first host's member told its survey; or else what any member that serves says to this side.
+  ///
+  /// - Returns: The answer, or the last failure; neither if no member serves.
+  private func kubernetesUse(
+    _ survey: ClusterRun.SurveyResult, serving: Set<String>
+  ) async -> (use: KubernetesUse?, failure: String?) {
     let hosts = (settings.spec.hosts + settings.otherHosts).filter { serving.contains($0.name) }
     if let told = hosts.first.flatMap({ survey.observed[$0.name] }).flatMap({ KubernetesUse($0.answers) }) {
-      return told
+      return (told, nil)
     }
-    guard let session = hosts.lazy.compactMap({ sessions[$0.name] }).first else { return nil }
     let range = KubernetesUse.range
-    let keys = try? await MemberAccess(makeClient: settings.etcdClients).call(session) {
-      try await $0.keys(from: range.first, to: range.end, limit: range.limit)
+    var failure: String?
+    for session in hosts.compactMap({ sessions[$0.name] }) {
+      do {
+        let keys = try await MemberAccess(makeClient: settings.etcdClients).call(session) {
+          try await $0.keys(from: range.first, to: range.end, limit: range.limit)
+        }
+        return (KubernetesUse(keys: keys), nil)
+      } catch { failure = RunFailure(error, doing: "ask the member on", host: session.host).why }
     }
-    return keys.map(KubernetesUse.init(keys:))
+    return (nil, failure)
   }
 }

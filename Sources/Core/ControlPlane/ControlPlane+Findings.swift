@@ -69,8 +69,10 @@ extension ControlPlane {
       fix: use?.holdsObjects == true
         ? "if its objects are in this cluster: quorate export certs --to-hosts \(node.host.name) --replace, then "
           + "quorate apply; otherwise remove it from `controlPlane`"
-        : "if its etcd was lost: quorate restore FILE, which connects it too; if it is another cluster's node, remove "
-          + "it from `controlPlane`")
+        : use == nil
+          ? "first bring etcd back, so that its contents can be checked: see `quorate health`"
+          : "if its etcd was lost: quorate restore FILE, which connects it too; if it is another cluster's node, remove "
+            + "it from `controlPlane`")
   }
 
   private func certificateFault(_ node: APIServerNode) -> Finding? {
@@ -173,6 +175,15 @@ extension ControlPlane {
   /// What Quorate cannot see or does not look after.
   package var notes: [Finding] {
     var found = [unknown()].compactMap(\.self) + nodes.compactMap(note)
+    if isUseUnknown, !isStacked {
+      found.append(
+        Finding(
+          .warning, code: "control-plane.unseen", what: "cannot tell which API servers use the cluster",
+          why: "no member answered the question for their leases: \(useFailure ?? "")",
+          fix:
+            "check that `controlPlane` names all of them: the others are cut off when the members or the CA are replaced"
+        ))
+    }
     if let why = configMapObstacle {
       found.append(
         Finding(
@@ -194,12 +205,15 @@ extension ControlPlane {
     }
     let why: String
     if node.link == .none {
-      guard use?.holdsObjects == true else { return nil }
+      guard use?.holdsObjects == true || isUseUnknown else { return nil }
       why = "no kube-apiserver was found there"
     } else if case .unknown(let reason) = node.readiness {
       why = "whether it is ready is unknown: \(reason)"
     } else if node.trust == .unknown {
-      why = "it reads its files for etcd from other paths than kubeadm's, so Quorate neither checks nor renews them"
+      why =
+        node.hasUsualPaths
+        ? "its CA file could not be compared with the members'"
+        : "it reads its files for etcd from other paths than kubeadm's, so Quorate neither checks nor renews them"
     } else {
       return nil
     }

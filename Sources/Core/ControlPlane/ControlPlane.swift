@@ -6,6 +6,8 @@ package struct ControlPlane: Sendable {
   package var failures: [RunFailure] = []
   /// Nil: no member could be asked.
   var use: KubernetesUse?
+  /// Why members that serve did not say it.
+  var useFailure: String?
   /// Whether the members are kubeadm's own, on the control-plane nodes.
   var isStacked = false
   var spec: ClusterSpec
@@ -14,6 +16,9 @@ package struct ControlPlane: Sendable {
 
   /// Whether there are nodes in the configuration.
   package var isConfigured: Bool { !spec.controlPlane.isEmpty }
+
+  /// Whether members serve, and yet it is not known whether Kubernetes uses them.
+  var isUseUnknown: Bool { useFailure != nil }
 
   /// A node by its name.
   subscript(name: String) -> APIServerNode? { nodes.first { $0.host.name == name } }

@@ -16,22 +16,28 @@ extension PlanExecution {
     let members = MemberEndpoints(plan.spec, others: plan.otherHosts, observation)
     // Downtime can be accepted. A member that leaves does not come back.
     let leaves = stage == .leaving || stage == .reset
-    guard members.serving.contains(host.host), leaves || !(settings.acceptsDowntime || rule.acceptsDowntime) else {
-      return nil
-    }
+    let acceptsDowntime = settings.acceptsDowntime || rule.acceptsDowntime
+    guard members.serving.contains(host.host), leaves || !acceptsDowntime else { return nil }
     let deadline = ContinuousClock.now + Self.patience
     while true {
       let sights = await sights(of: nodes)
       let stranded = nodes.map(\.name).filter { sights[$0]?.dependsOn(host.host, among: members) == true }
-      guard let first = stranded.first else { return nil }
+      let unseen = acceptsDowntime ? [] : nodes.map(\.name).filter { sights[$0] == nil }
+      guard let first = stranded.first ?? unseen.first else { return nil }
       // Waiting does not give it an endpoint that it does not have.
-      let knowsOthers = (sights[first]?.endpoints ?? []).contains { url in
+      let knowsOthers = sights[first]?.endpoints?.contains { url in
         members.host(at: url).map { $0 != host.host && members.serving.contains($0) } == true
       }
-      if knowsOthers, ContinuousClock.now < deadline, !stop.isRequested,
+      if knowsOthers != false, ContinuousClock.now < deadline, !stop.isRequested,
         (try? await Task.sleep(for: .seconds(1))) != nil
       {
         continue
+      }
+      guard let knowsOthers else {
+        return RunFailure(
+          host: host.host, stage: stage, code: "gate.closed", what: "\(host.host) must not be changed now",
+          why: "cannot tell whether the kube-apiserver on \(unseen.joined(separator: ", ")) reaches another member",
+          fix: "see `quorate status`; when the node answers, run the same command again. Or add --accept-downtime")
       }
       let endpoints = plan.spec.hosts.filter { !leaves || $0.name != host.host }.map(\.clientURL)
       let mend =
@@ -45,7 +51,7 @@ extension PlanExecution {
     }
   }
 
-  /// What the nodes say of their endpoints, by name. One that cannot say is missing: the last look reports it.
+  /// What the nodes say of their endpoints, by name. One that cannot say is missing.
   private func sights(of nodes: [HostSpec]) async -> [String: APIServerSight] {
     let (toolkit, clock) = (settings.toolkit, settings.wallClock)
     let answers = await forEachHost(nodes) { [sessions] node -> Result<APIServerSight?, RunFailure> in

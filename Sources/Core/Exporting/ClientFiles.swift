@@ -59,6 +59,6 @@ extension RunFailure {
       host: host, code: "export.different",
       what: "\(host.map { "\($0) has" } ?? "there are") other files already: \(paths.joined(separator: ", "))",
       why: "they may be another cluster's client pair, so they are not overwritten unless you say so",
-      fix: "if nobody needs them any more, add --replace")
+      fix: "check whose they are; to overwrite them, keep a copy, then add --replace")
   }
 }

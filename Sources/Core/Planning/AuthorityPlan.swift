@@ -82,7 +82,9 @@ struct AuthorityResolution: Sendable {
           .error, code: "ca.not-on-first-host", host: place.host.name,
           what: "there is a CA on \(place.host.name), but none on \(first.name), the first host",
           why: "clients that trust the existing CA would not trust a new one",
-          fix: "move \(place.host.layout.authorityCertificate) away, or copy certificate and key to \(first.name)"))
+          fix:
+            "copy certificate and key to \(first.name); or, if nobody trusts that CA, move \(place.host.layout.authorityCertificate) away"
+        ))
     }
     guard let chosen else {
       plan = .new
@@ -144,7 +146,8 @@ struct AuthorityResolution: Sendable {
           what: isLeaving
             ? "the CA's key stays on \(host.name), which leaves the cluster"
             : "the CA's key is on \(host.name) as well",
-          why: "anyone who reads it can join the cluster", fix: "remove \(host.layout.authorityKey) there"))
+          why: "anyone who reads it can join the cluster",
+          fix: "move \(host.layout.authorityKey) off that host, to a safe place: it may be the only copy"))
     }
     plan = .existing(certificate: chosen.certificate, key: source)
     self.findings = findings

@@ -83,7 +83,9 @@ struct UpgradePath: Sendable, Hashable {
       what: "etcd does not go back from \(oldest.minorText) to \(target.minorText)",
       why:
         "every member runs \(oldest.minorText), so the data has that format: \(target.minorText) would not start on it",
-      fix: "restore a snapshot that was taken under \(target.minorText): quorate restore FILE")
+      fix:
+        "stay with \(oldest.minorText). The only way back loses all later writes: it is to restore a snapshot that was "
+        + "taken under \(target.minorText), with quorate restore FILE")
   }
 
   private func jump(_ oldest: Version) -> Finding? {

@@ -64,7 +64,10 @@ extension ClusterRun {
   }
 
   /// Whether etcd's own authentication is on; false if no member says.
-  public func isAuthenticationEnabled() async -> Bool { await assessment.isAuthenticationEnabled() }
+  public func isAuthenticationEnabled() async -> Bool { await authenticationState() == true }
+
+  /// Whether etcd's own authentication is on; nil if no member says.
+  package func authenticationState() async -> Bool? { await assessment.isAuthenticationEnabled() }
 
   /// Looks at every certificate: on the hosts, which were surveyed; on control-plane nodes; on the operator's machine.
   /// Members are asked for the certificates that they show, each by a handshake of its own through the transport.

@@ -163,7 +163,7 @@ extension HostLock.Held {
     return RunFailure(
       host: host.name, code: "run.locked", what: "a step of an ended run is still working on \(host.name)",
       why: holder.isEmpty ? "the run left no name" : "it was started by \(holder)",
-      fix: "to end it now: quorate unlock")
+      fix: "wait for it; if it hangs, end it: quorate unlock")
   }
 }
 

@@ -33,13 +33,13 @@ struct HostFitness {
         finding(
           .error, "host.kubernetes-node", "the host is a node of a Kubernetes cluster: \(first) is there",
           why: "etcd's kubelet runs without an API server; turning this one around would kill the node",
-          fix: "use another host, or remove it from its cluster first (kubeadm reset)"))
+          fix: "check the host's address, or use another host. Resetting a node deletes the data of any etcd on it"))
     } else if let endpoint = host.otherKubelet {
       found.append(
         finding(
           .error, "host.kubernetes-node", "a kubelet without a kubelet.service listens on \(endpoint)",
           why: "k3s, RKE2 and MicroK8s have one of their own, so the host is probably a node of such a cluster",
-          fix: "use another host, or uninstall what runs it; ss -ltnp shows the program"))
+          fix: "check the host's address, or use another host; ss -ltnp shows the program"))
     }
     // A file's name can contain any character, and an error's line is one line.
     let strangers = host.manifests.filter { $0 != "etcd.yaml" }
@@ -150,7 +150,7 @@ struct HostFitness {
         finding(
           .error, "host.drop-in-wins", "\(path) sets ExecStart and comes after \(KubeletFiles.dropInName)",
           why: "systemd takes the last one, so the kubelet would be started the wrong way",
-          fix: "remove that file, or rename it so that it sorts before"))
+          fix: "rename that file so that it sorts before, or move it away"))
     }
     return found
   }

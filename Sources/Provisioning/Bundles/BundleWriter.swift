@@ -51,7 +51,7 @@ struct BundleWriter: Sendable {
     guard !isReplacing, OperatorFiles().exists(path) else { return }
     throw RunFailure(
       code: "install.exists", what: "\(path) exists", why: "another file is replaced only if you say so",
-      fix: "choose another name, or give --replace")
+      fix: "choose another name; if that file is an old bundle, give --replace")
   }
 
   private static func pack(

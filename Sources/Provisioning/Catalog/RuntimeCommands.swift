@@ -55,7 +55,9 @@ enum RuntimeCommands {
   ]
 
   private static let othersText =
-    "o=$(ctr namespaces ls -q 2>/dev/null | grep -vx k8s.io | while read -r n; do ctr -n \"$n\" tasks ls -q; done); "
+    "o=$(a=$(ctr namespaces ls -q) && for n in $a; do [ \"$n\" = k8s.io ] || ctr -n \"$n\" tasks ls -q || exit; done) || "
+    + "! systemctl is-active -q containerd.service || { echo \"containerd runs, but does not list its containers, so it stays\"; "
+    + "echo \"restart it, and run the same command again\"; exit 1; }; "
     + "[ -z \"$o\" ] || { echo \"other containers run in the containerd that Quorate has installed, and it stays: \" $o; "
     + "echo \"stop them, and run the same command again\"; exit 1; }"
 

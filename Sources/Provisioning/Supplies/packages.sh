@@ -164,7 +164,10 @@ remove() {
   for name in $(tac "$list"); do
     [ -n "$(present "$name")" ] || continue
     case $tool in
-    apt) others=$(apt -s remove "$name" | sed -n 's/^Remv \([^ ]*\).*/\1/p' | grep -vxF "$name") ;;
+    apt)
+      said=$(apt -s remove "$name" 2>&1) || failed "cannot tell which packages need $name" "see: apt-get -s remove $name"
+      others=$(printf '%s\n' "$said" | sed -n 's/^Remv \([^ ]*\).*/\1/p' | grep -vxF "$name")
+      ;;
     dnf) others=$(rpm -e --test "$name" 2>&1) ;;
     esac
     if [ -n "$others" ]; then

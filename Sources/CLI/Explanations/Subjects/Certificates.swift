@@ -15,7 +15,7 @@ extension ExplanationSubject {
 
       ca.key-astray
       The CA's key is also on a host where it does not belong. Anyone who reads it can join the cluster.
-      fix: Remove the file that the warning names.
+      fix: Move the file off that host, to a safe place. Delete it only when you know that another copy exists.
 
       ca.key-missing
       Certificates must be issued, and the CA's key cannot be found or read.

@@ -6,7 +6,7 @@ extension ExplanationSubject {
       export.different
       There are already other files in the places where the client certificate and its key should go. They may belong
       to another cluster.
-      fix: If nobody needs them any more, give `--replace`.
+      fix: Check whose they are. To overwrite them, keep a copy, then give `--replace`.
 
       export.etcd-version
       The control plane's kubeadm refuses this cluster, or may refuse it, because etcd is too old for it.
@@ -223,11 +223,12 @@ extension ExplanationSubject {
 
       usage.version
       This version of Kubernetes is older or newer than the ones that this Quorate knows.
-      fix: Name a version that it knows, or a version of etcd instead: `quorate upgrade --to 3.5.32`.
+      fix: Name a version that it knows, or a version of etcd instead: `quorate upgrade --to VERSION`.
 
       verify.differs
       Every step was carried out, and the hosts are still not as the plan wanted them. Something else changed them in
       the meantime, or a step did not have its effect.
-      fix: Look at the differences that are listed above the error, then run the same command again.
+      fix: Look at the differences that are listed above the error, then run the same command again. After a restore or a
+      reset, see `quorate status` first: repeating it would discard what was written since.
       """)
 }

@@ -30,7 +30,7 @@ extension ExplanationSubject {
 
       install.exists
       There is already a file with the name that the bundle should get.
-      fix: Choose another name, or give `--replace`.
+      fix: Choose another name. If that file is an old bundle, give `--replace`.
 
       install.file
       A file in the folder for downloads cannot be used, or other users can write there. They could change programs that

@@ -34,7 +34,7 @@ extension ExplanationSubject {
       etcd.cluster-split
       The members are in different clusters, and do not become one again.
       fix: Find out which of them have the data that counts, and remove etcd from the other hosts with `quorate
-      reset`, which keeps their data.
+      reset --hosts NAME`, which keeps their data.
 
       etcd.connection-lost
       The connection to the member ended in the middle of an answer.

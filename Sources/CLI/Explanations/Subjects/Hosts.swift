@@ -34,11 +34,12 @@ extension ExplanationSubject {
       host.disk
       There is too little space on the host, for the files that are to be written or for etcd's data. etcd stops when
       it cannot write.
-      fix: Make room on that disk, or set `dataFolder` to another one.
+      fix: Make room on that disk, or set `dataFolder` to another one. Delete nothing in the data folder's `member`: etcd needs all of it, its
+      log files too.
 
       host.drop-in-wins
       A drop-in file for the kubelet's service comes after Quorate's and overrides how the kubelet is started.
-      fix: Remove that file, or rename it so that it sorts before Quorate's.
+      fix: Rename that file so that it sorts before Quorate's, or move it away.
 
       host.drop-ins
       The service that runs etcd has drop-in files of your own. They stay as they are.
@@ -54,7 +55,7 @@ extension ExplanationSubject {
       host.kubernetes-node
       The host is a node of a Kubernetes cluster. Its kubelet is in use, and Quorate would have to take it over. If it
       runs kubeadm's own (stacked) etcd, Quorate only looks at that and backs it up.
-      fix: Use another host. Take a node out of its cluster only if it has no member: `kubeadm reset` deletes etcd's data.
+      fix: Check the host's address, or use another host. Resetting a node deletes the data of any etcd on it.
 
       host.no-client-pair
       The member cannot be asked, because the certificate or key that Quorate asks with cannot be read on the host.

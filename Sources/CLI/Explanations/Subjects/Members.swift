@@ -22,8 +22,8 @@ extension ExplanationSubject {
       cluster.half-founded
       A host has the data of a cluster that was only partly created, with other hosts or addresses. Creating it again
       would make a second cluster.
-      fix: If nothing is in it yet, remove it with `quorate reset --delete-data NAME`, then run `quorate apply`.
-      Otherwise run `quorate apply` with the hosts and addresses that the cluster was created with.
+      fix: Run `quorate apply` with the hosts and addresses that the cluster was created with. To start over instead, run
+      `quorate reset`, which keeps the data; then move that data aside, and run `quorate apply`.
 
       cluster.left-behind
       A host has a member of an earlier cluster. The cluster was restored without it, and its data never becomes part
@@ -61,6 +61,7 @@ extension ExplanationSubject {
       defrag.room
       There is too little space next to the data. Defragmenting writes a new database before it removes the old one.
       fix: Make room on that disk, or name the other members: `quorate defrag NAME`.
+      Delete nothing in the data folder's `member`.
 
       gate.blind
       Certificates have expired, and the cluster is down because of it. So its health cannot be checked first, and all

@@ -5,7 +5,7 @@ extension ExplanationSubject {
     text: """
       plugin.exists
       There is already a folder or file with this name.
-      fix: Choose another name for the new plugin, or remove the folder.
+      fix: Choose another name for the new plugin, or move the folder away.
 
       plugin.failed
       A plugin could not do what it was asked.

@@ -92,7 +92,7 @@ extension ExplanationSubject {
 
       restore.newer
       An object exists and differs from the one in the snapshot. It is left as it is, so that no newer data is lost.
-      fix: To get the old one back, delete the object first. Then run the same command again. Do not delete a namespace, a
+      fix: To get the old one back, save the object (`kubectl get -o yaml`) and delete it. Then run the same command again. Do not delete a namespace, a
       definition, a claim or a volume for that: the data in it goes too.
 
       restore.no-data
@@ -258,7 +258,7 @@ extension ExplanationSubject {
 
       snapshot.locked
       The store keeps this snapshot until its lock ends. All others were removed.
-      fix: Remove it later, with `quorate snapshot prune --keep 7`.
+      fix: Run the same command again when the lock has ended. If it only may be locked, allow the keys to read locks.
 
       snapshot.member-stopped
       To read its data, a member was stopped, and it does not start again. Its data was not changed.

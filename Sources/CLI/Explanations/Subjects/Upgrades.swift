@@ -4,7 +4,7 @@ extension ExplanationSubject {
     title: "Upgrades", about: "What speaks against another version of etcd, or is worth knowing before it.",
     text: """
       upgrade.authentication
-      etcd's authentication is on. A cluster does not serve with it while members of 3.4 and 3.5 are mixed.
+      etcd's authentication is on, or no member says whether it is. A cluster does not serve with it while members of 3.4 and 3.5 are mixed.
       fix: Switch it off for the upgrade, and on again afterwards. The error prints the commands.
 
       upgrade.downgrade

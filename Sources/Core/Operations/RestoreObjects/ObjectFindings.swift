@@ -62,7 +62,7 @@ struct ObjectFindings {
         why: "it differs from the snapshot, and was last changed at revision \(last)",
         fix: holders.count == changed.count
           ? "change them with kubectl if need be; deleting them would delete the data in them"
-          : "to get an old one back, delete what exists, for example with kubectl, then run the same command again"
+          : "to get an old one back, save what exists (kubectl get -o yaml), delete it, then run the same command again"
             + (holders.isEmpty ? "" : "; but keep \(Self.list(of: holders)): the data in them would go too"))
     ]
   }

@@ -5,6 +5,10 @@ struct RotationPlanner {
   let input: PlanInput
   let request: RotationRequest
 
+  /// Neither finishing nor undoing works then, so neither is proposed.
+  private static let neitherKeyFix =
+    "put back the key of the old or of the new CA, from a copy: both are missing. The members keep serving meanwhile"
+
   private var comparison: HostComparison { HostComparison(input: input) }
 
   func plan() -> Plan {
@@ -44,7 +48,7 @@ struct RotationPlanner {
         Finding(
           .error, code: "ca.key-missing", what: "the rotation cannot be undone: the old CA's key is missing",
           why: "certificates were issued by the new CA, and only the old CA's key could issue the old ones again",
-          fix: "finish the rotation: quorate certs rotate-ca"))
+          fix: rotation.newKey == nil ? Self.neitherKeyFix : "finish the rotation: quorate certs rotate-ca"))
     }
     var plan = plan(stages, findings)
     plan.oldAuthority = rotation.old?.certificate
@@ -299,7 +303,9 @@ struct RotationPlanner {
       findings.append(
         Finding(
           .error, code: "ca.key-missing", what: "the new CA's key is not there",
-          why: "without it nothing more can be issued", fix: "undo the rotation: quorate certs rotate-ca --undo"))
+          why: "without it nothing more can be issued",
+          fix: rotation.oldKey == nil && input.spec.authority.keyAt == .firstHost
+            ? Self.neitherKeyFix : "undo the rotation: quorate certs rotate-ca --undo"))
     }
     if request.begins, !request.undoes, !rotation.isUnderWay, input.spec.authority.keyAt != .firstHost,
       rotation.new != nil, input.staleTrust.isEmpty, !input.nodes.contains(where: \.awaitsRestart)

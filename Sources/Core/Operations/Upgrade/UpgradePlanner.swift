@@ -115,9 +115,15 @@ struct UpgradePlanner {
           .error, code: "upgrade.learner", what: "\(learner.label) is a learner",
           why: "an upgrade starts only when every member has a vote", fix: "wait until it is promoted, or remove it"))
     }
-    if request.isAuthenticationEnabled, running.values.contains(where: { $0 < Version(3, 5) }),
-      request.etcd >= Version(3, 5), let host = input.spec.hosts.first
-    {
+    let mixesVersions = running.values.contains { $0 < Version(3, 5) } && request.etcd >= Version(3, 5)
+    if mixesVersions, request.isAuthenticationUnknown == true {
+      findings.append(
+        Finding(
+          .error, code: "upgrade.authentication", what: "cannot tell whether etcd's authentication is on",
+          why: "no member answered that, and with it a cluster of 3.4 and 3.5 members does not serve",
+          fix: "see `quorate health`; when the members answer, run the same command again"))
+    }
+    if mixesVersions, request.isAuthenticationEnabled, let host = input.spec.hosts.first {
       let layout = host.layout
       let files = (layout.certificate(.healthcheckClient), layout.key(.healthcheckClient), layout.authorityCertificate)
       findings.append(

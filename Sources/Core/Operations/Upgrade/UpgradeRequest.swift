@@ -6,6 +6,8 @@ public struct UpgradeRequest: Sendable, Codable, Hashable {
   public var missingImages: [String: [String]]
   /// Whether etcd's own authentication is on.
   public var isAuthenticationEnabled: Bool
+  /// True if no member said whether it is.
+  package var isAuthenticationUnknown: Bool?
 
   /// Makes a request.
   public init(etcd: Version, missingImages: [String: [String]] = [:], isAuthenticationEnabled: Bool = false) {
