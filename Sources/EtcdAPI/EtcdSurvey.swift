@@ -124,6 +124,8 @@ public enum EtcdSurvey {
   private static func health(of host: HostSpec, answers: ProbeAnswers) -> MemberHealth {
     let endpoint = host.metricsEndpoint
     switch answers.byKey[id("/health")] {
+    case .http(0, _)? where answers.listeners.contains(endpoint):
+      return .unreachable("etcd listens on \(endpoint), but its health check did not answer in time")
     case .http(0, _)?: return .unreachable("nothing answers on \(endpoint), etcd's metrics listener")
     case .http(let status, let body)?:
       // etcd answers 503 with the same body while it is not healthy.

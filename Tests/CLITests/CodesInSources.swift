@@ -17,7 +17,8 @@ struct CodesInSources {
 
   /// Texts that look like codes but are not: questions to hosts and plugins, names of files and machines, settings.
   private static let others: Set = [
-    "core.free-space", "core.network", "core.sockets", "adopt.kubelet", "adopt.members", "adopt.status",
+    "core.free-space", "core.network", "core.sockets", "core.peer-ports", "core.received", "core.threads",
+    "adopt.kubelet", "adopt.members", "adopt.status",
     "kubeadm.manifests", "process.running", "unit-file.etcd-path",
     "unit-file.etcd-version", "swift-service-manager.running", "swift-service-manager.user", "functions.call",
     "functions.cancel", "functions.create", "functions.destroy", "issuer.authority", "issuer.issue", "issuer.approve",

@@ -71,6 +71,70 @@ import Testing
     #expect(!reason.contains("\u{1B}") && reason.count <= 300)
   }
 
+  private static func zap(_ level: String, _ message: String, _ error: String = "") -> String {
+    let error = error.isEmpty ? "" : #","error":"\#(error)""#
+    return #"{"level":"\#(level)","ts":"2026-12-26T04:46:00.543Z","msg":"\#(message)"\#(error)}"#
+  }
+
+  private static let closed = "accept tcp 127.0.0.1:2380: use of closed network connection"
+
+  /// The ends of the logs of etcd 3.6.14 and 3.7.1 when they fail to start, shortened.
+  private static let failedStarts: [(String, LoggedCause)] = [
+    ("panic: cannot use none as id\n\ngoroutine 1 [running]:\ngo.etcd.io/raft/v3.newRaft(0x2d5c)", .damagedData),
+    (
+      "panic: runtime error: invalid memory address or nil pointer dereference\n[signal SIGSEGV: segmentation "
+        + "violation]\n\ngoroutine 1 [running]:\ngo.etcd.io/etcd/server/v3/etcdserver.bootstrap({{0x7ffd, 0x6}, ...})",
+      .damagedData
+    ),
+    ("unexpected fault address 0x7fb303e0d000\nfatal error: fault\n[signal SIGBUS: bus error code=0x2]", .damagedData),
+    ("panic: assertion failed: Page expected to be: 13, but self identifies as 18446744073709551615", .damagedData),
+    (zap("fatal", "discovery failed", "proto: cannot parse invalid wire-format data"), .damagedData),
+    (zap("panic", "tocommit(228) is out of range [lastIndex(33)]. Was the raft log corrupted"), .damagedData),
+    (
+      "2026-12-26T04:46:22.296603Z\tpanic\tbackend/backend.go:1\tfailed to open database\t"
+        + #"{"path": "/d/db", "error": "invalid database"}"# + "\npanic: failed to open database", .damagedData
+    ),
+    ("flag provided but not defined: -experimental-initial-corrupt-check\nUsage:", .flag),
+    (zap("warn", "failed to verify flags", "cannot specify both flags: --experimental-initial-corrupt-check"), .flag),
+    (zap("fatal", "discovery failed", "member f2cdbf49216b5d56 has already been bootstrapped"), .emptyData),
+    (zap("fatal", "discovery failed", "incompatible with current running cluster"), .version),
+    (zap("fatal", "discovery failed", #"version \"3.7.0\" is not supported"#), .version),
+    (zap("fatal", "invalid downgrade; server version is lower than determined cluster version"), .version),
+    (zap("fatal", "discovery failed", "error validating peerURLs {}: member count is unequal"), .memberList),
+    (zap("fatal", "discovery failed", "listen tcp 127.0.0.1:2380: bind: address already in use"), .portTaken),
+    (zap("fatal", "listener failed", "open /corrupt/server.crt: no such file or directory"), .missingFile),
+    (
+      zap("warn", "request cluster ID mismatch") + "\n" + zap("warn", "prober detected unhealthy status"), .otherCluster
+    ),
+    (zap("warn", "prober detected unhealthy status", "dial tcp 10.0.0.7:2380: i/o timeout"), .silentPeer),
+    (
+      zap("warn", "server error", "the member has been permanently removed from the cluster") + "\n"
+        + zap("fatal", "listener failed", "server is stopping"), .removed
+    ),
+  ]
+
+  @Test(arguments: failedStarts)
+  func `Each way in which etcd fails to start gets its own cause`(_ log: String, _ cause: LoggedCause) {
+    #expect(MemberTrouble(reason: MemberLog.reason(in: [log])).logged == cause)
+  }
+
+  @Test func `A crash elsewhere and a full disk are not damaged data`() {
+    let crash =
+      "panic: runtime error: invalid memory address or nil pointer dereference\n\ngo.etcd.io/etcd/lease.(*l).f()"
+    for log in [crash, Self.zap("fatal", "failed to read WAL", "no space left on device")] {
+      #expect(!MemberTrouble(reason: MemberLog.reason(in: [log])).isDataDamaged)
+    }
+  }
+
+  @Test func `What etcd says when it is stopped in good order is no cause, nor is a harmless warning`() {
+    let log = [
+      Self.ready, Self.zap("warn", "simple token is not cryptographically signed"),
+      Self.zap("error", "setting up serving from embedded etcd failed.", "http: Server closed"),
+      Self.zap("error", "setting up serving from embedded etcd failed.", Self.closed),
+    ]
+    #expect(MemberLog.reason(in: [log.joined(separator: "\n")]) == nil)
+  }
+
   @Test func `Damaged data and refused flags are told apart from other failures`() {
     #expect(MemberTrouble(reason: "failed to open database: invalid database").isDataDamaged)
     #expect(MemberTrouble(reason: "discovery failed: walpb: crc mismatch").isDataDamaged)

@@ -5,6 +5,7 @@ import Testing
 /// Members that are paused and resumed.
 @Suite struct PausePlanTests {
   private let base = PlannerInputs()
+  private static let record = "/etc/kubernetes/quorate/paused"
 
   /// A founded cluster; the first member that runs leads.
   ///
@@ -21,6 +22,9 @@ import Testing
       let isPaused = paused.contains(input.hosts[index].host.name)
       input.hosts[index].isHealthy = !isPaused
       input.hosts[index].service.needsStart = isPaused
+      if isPaused {
+        input.hosts[index].observed.answers.byKey[Self.record] = .file(base.seen("2026-12-26T09:00:00Z\n"))
+      }
       input.hosts[index].service.start = [HostCommand(["start"], summary: "start it")]
       input.hosts[index].service.stop = [HostCommand(["stop"], summary: "stop it")]
     }
@@ -32,12 +36,13 @@ import Testing
   @Test func `The leader hands over before it is paused, and keeps its data and membership`() throws {
     let plan = Planner(input()).plan(.pauseMember("a"))
     let stage = try #require(plan.stages.first)
+    let pausing = ["write \(Self.record)", "stop it"]
     #expect(!plan.isRefused && plan.stages.count == 1, "\(plan.findings)")
     #expect(stage.rollout == .oneAtATime(gate: GateRule()))
     #expect(stage.hosts.map(\.host) == ["a"])
-    #expect(stage.hosts.first?.steps.map(\.summary) == ["make another member the leader", "stop it"])
+    #expect(stage.hosts.first?.steps.map(\.summary) == ["make another member the leader"] + pausing)
     #expect(!plan.looksAtHealth, "a member is down on purpose afterwards")
-    #expect(Planner(input()).plan(.pauseMember("b")).stages.first?.hosts.first?.steps.map(\.summary) == ["stop it"])
+    #expect(Planner(input()).plan(.pauseMember("b")).stages.first?.hosts.first?.steps.map(\.summary) == pausing)
   }
 
   @Test func `Before there is a cluster, every operation that needs one says so, not that no member answers`() {

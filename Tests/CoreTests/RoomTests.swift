@@ -7,7 +7,7 @@ import Testing
   /// The output of `df` for the disks with the files and with the data, in KiB.
   private func free(files: Int, data: Int) -> ProbeAnswer {
     let head = "Filesystem 1024-blocks Used Available Capacity Mounted on\n"
-    return .command(status: 0, output: Array("\(head)/dev/a 9 9 \(files) 1% /\n\(head)/dev/b 9 9 \(data) 1% /d\n".utf8))
+    return .command(status: 0, output: Array("\(head)/dev/a 9 9 \(files) 1% /\n\(head)/dev/b 9 9 \(data) 1% /\n".utf8))
   }
 
   /// - Parameter isDue: Whether certificates are to be replaced on every host.

@@ -76,9 +76,8 @@ import Testing
         #expect(Set(kept) == expected[member])
       }
       let again = try await someone.quorate("reset", "--delete-data", "laptop", "--yes", "--no-backup")
-      // By now, nothing shows who owns the data.
-      #expect(again.status == 1, "\(again.everything)")
-      #expect(again.errorOutput.contains("is never overwritten"), "\(again.everything)")
+      #expect(again.status == 0, "\(again.everything)")
+      #expect(try Self.files(below: laptop.root(0)).filter { !$0.hasPrefix("run/") } == [])
     }
   }
 

@@ -39,6 +39,29 @@ import Testing
     }
   }
 
+  @Test(arguments: [("wal/0000000000000000-0000000000000000.wal", 0), ("snap/db", 8_192)])
+  func `An empty write-ahead log and a database that is cut off are damaged data`(_ file: String, _ size: Int)
+    async throws
+  {
+    try await Laptop.scenario { laptop in
+      try await laptop.found()
+      try await laptop.stop(2)
+      try await laptop.succeed(["truncate", "-s", "\(size)", laptop.root(2) + "/var/lib/etcd/member/" + file])
+      let apply = try await laptop.someone.quorate("apply", "--yes")
+      #expect(apply.status == 1 && apply.errorOutput.contains("quorate member rebuild infra2"), "\(apply.everything)")
+    }
+  }
+
+  @Test func `A member whose process cannot work is not said to be absent`() async throws {
+    try await Laptop.scenario { laptop in
+      try await laptop.found()
+      let process = try #require(try laptop.process(2))
+      kill(process, SIGSTOP)
+      let status = try await laptop.someone.quorate("status")
+      #expect(status.status == 1 && status.errorOutput.contains("kill -CONT \(process)"), "\(status.everything)")
+    }
+  }
+
   @Test func `If etcd refuses to start, the wait ends at once, with etcd's own reason`() async throws {
     try await Laptop.scenario { laptop in
       let someone = laptop.someone

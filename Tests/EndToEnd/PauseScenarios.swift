@@ -31,4 +31,24 @@ import Testing
       try await traffic.expectAllIsWell()
     }
   }
+
+  @Test func `A paused member is not taken for a crashed one, and nothing starts it silently`() async throws {
+    try await Laptop.scenario(spare: 1) { laptop in
+      let someone = laptop.someone
+      try await laptop.found()
+      try #require(try await someone.quorate("member", "pause", "infra2", "--yes").status == 0)
+      for command in [["status"], ["health"], laptop.adding(3)] {
+        let told = try await someone.start(command).ended()
+        #expect(told.status == 1 && told.errorOutput.contains("is paused since 20"), "\(told.everything)")
+        #expect(told.errorOutput.contains("quorate member resume infra2"), "\(told.everything)")
+        #expect(
+          !told.everything.contains("nothing answers") && !told.everything.contains("apply"), "\(told.everything)")
+      }
+      #expect(try laptop.process(2) == nil)
+      let apply = try await someone.quorate("apply", "--yes")
+      #expect(apply.status == 0 && apply.errorOutput.contains("and this plan starts it"), "\(apply.everything)")
+      try await laptop.stop(2)
+      #expect(try await !someone.quorate("status").everything.contains("paused"))
+    }
+  }
 }

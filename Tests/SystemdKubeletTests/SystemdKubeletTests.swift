@@ -48,6 +48,24 @@ import Testing
     #expect(try await reply(settings: settings).runtimeEndpoint == "unix:///run/k3s/containerd/containerd.sock")
   }
 
+  @Test func `The kubelet does not start without the disk for etcd's data, until the data has left it`() async throws {
+    let member = try #require(MemberFixture.member())
+    let path = "/etc/systemd/system/kubelet.service.d/21-etcd-data-disk.conf"
+    func dropIn(on mount: String, present: String? = nil, hasData: Bool = true) async throws -> String? {
+      var answers = KubeletHostAnswers().answers
+      answers.byKey["systemd-kubelet.data-mount"] = .command(status: 0, output: Array("Mounted on\n\(mount)\n".utf8))
+      answers.byKey[path] = present.map { .file(ObservedFile(kind: .regular, content: Array($0.utf8))) }
+      answers.byKey["/var/lib/etcd/member/wal/"] = .folder(hasData ? ["0.wal"] : nil)
+      let reply = try await SystemdKubelet().service(for: member, answers: answers)
+      return reply.files.contains { $0.path == path } ? try text(reply, path) : nil
+    }
+    #expect(try await dropIn(on: "/") == nil)
+    let guarding = try #require(try await dropIn(on: "/var/lib/etcd"))
+    #expect(guarding.hasSuffix("RequiresMountsFor=/var/lib/etcd\nAssertPathIsMountPoint=/var/lib/etcd\n"))
+    #expect(try await dropIn(on: "/", present: guarding, hasData: false) == guarding)
+    #expect(try await dropIn(on: "/", present: guarding)?.contains("Assert") == false)
+  }
+
   @Test func `It keeps the contract of service managers`() async throws {
     let suite = ServiceManagerConformance(try SystemdKubelet(), nonsense: EveryTest.inputs(200)) { _ in
       KubeletHostAnswers().answers

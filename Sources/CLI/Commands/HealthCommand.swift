@@ -61,8 +61,7 @@ struct HealthCommand: AsyncParsableCommand {
       if console.format == .text { text.show(health, comparesHashes: true) }
       ControlPlaneText(plane: plane, console: console).show()
       backups.show(console)
-      let findings = survey.notFounded(spec).map { found + [$0] } ?? health.findings(after: found)
-      driver.tell(survey.besidesRestore(survey.lostData(spec) + findings, spec) + plane.findings + backups.findings)
+      driver.tell(survey.findings(health, after: found, spec) + plane.findings + backups.findings)
       driver.tell(plane.failures, now: "whether Kubernetes runs there is unknown")
       let failures = survey.failures + plane.relevantFailures
       let isHealthy = health.isHealthy && survey.lostData(spec).isEmpty && plane.isHealthy
@@ -102,9 +101,11 @@ struct ClusterText {
     }
     guard health.voters > 0 else { return }
     let margin =
-      health.margin < 0
-      ? "\(-health.margin) more must come back"
-      : health.margin == 0 ? "none may fail" : "\(health.margin) more may fail"
+      health.unknownVoters > 0
+      ? "\(health.unknownVoters) unknown"
+      : health.margin < 0
+        ? "\(-health.margin) more must come back"
+        : health.margin == 0 ? "none may fail" : "\(health.margin) more may fail"
     console.result(
       "  quorum \(health.healthyVoters) of \(health.voters), \(health.quorum) needed: \(margin); leader \(leader ?? "unknown")"
         + (comparesHashes ? "; hashes \(health.hashes.text)" : ""))

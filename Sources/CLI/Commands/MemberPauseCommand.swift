@@ -7,7 +7,7 @@ struct MemberPauseCommand: AsyncParsableCommand {
     commandName: "pause", abstract: "Stops a member for work on its host; its data and its place in the cluster stay.",
     discussion: """
       Refused if the other members are not a quorum without it. If it leads, another member becomes the leader first. \
-      `quorate member resume` starts it again, and so does `quorate apply`.
+      `quorate member resume` starts it again, and so does `quorate apply`, with a warning.
       """)
 
   @Argument(help: "The member's name.")

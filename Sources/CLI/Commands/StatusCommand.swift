@@ -54,8 +54,7 @@ struct StatusCommand: AsyncParsableCommand {
       ControlPlaneText(plane: plane, console: console).show()
       if console.format == .text { showFirstToExpire(spec, survey, plane, console) }
       backups.show(console)
-      let findings = survey.notFounded(spec).map { found + [$0] } ?? health.findings(after: found)
-      driver.tell(survey.besidesRestore(survey.lostData(spec) + findings, spec) + plane.findings + backups.findings)
+      driver.tell(survey.findings(health, after: found, spec) + plane.findings + backups.findings)
       driver.tell(plane.failures, now: "whether Kubernetes runs there is unknown")
       let failures = survey.failures + plane.relevantFailures
       let isHealthy = health.isHealthy && survey.lostData(spec).isEmpty && plane.isHealthy
@@ -98,6 +97,7 @@ struct StatusCommand: AsyncParsableCommand {
         ).text)
       return
     }
+    let isPaused = health.findings.contains { $0.host == member.host && $0.subject == .member(.paused) }
     let size =
       member.status.map { $0.databaseSize >= 1 << 20 ? "\($0.databaseSize >> 20) MiB" : "\($0.databaseSize >> 10) KiB" }
       ?? "-"
@@ -105,7 +105,7 @@ struct StatusCommand: AsyncParsableCommand {
       "  "
         + row(
           member.host, member.clientURL,
-          member.health.isHealthy ? "healthy" : isReached ? "not healthy" : "unknown", role,
+          member.health.isHealthy ? "healthy" : isPaused ? "paused" : isReached ? "not healthy" : "unknown", role,
           member.version ?? "-",
           size, first.map { "\($0.days.daysText) (\($0.name))" } ?? "-"))
   }

@@ -25,7 +25,7 @@ struct SurvivorRescue {
   /// - Throws: The exit status, after the reason was printed.
   func snapshot() async throws -> String {
     let driver = try RunDriver(
-      spec: spec, loaded: loaded, console: console, connection: connection, secrets: secrets)
+      spec: spec, loaded: loaded, console: console, connection: connection, secrets: secrets, for: .prepareRescue)
     guard wanted == Self.most || spec.hosts.contains(where: { $0.name == wanted }) else {
       throw driver.fail(
         RunFailure(
@@ -52,6 +52,10 @@ struct SurvivorRescue {
             why: Confirmation.isPossible ? "only the cluster's name confirms it" : "there is no terminal to ask on",
             fix: "give --cluster \(spec.name)")
         }
+        if survey.needsPreparingForRescue(spec, on: host) {
+          unchanged = "no data was changed"
+          survey = try await prepare(driver, survey)
+        }
         let now = Environment.now()
         let path = try SnapshotFolder.path(nil, cluster: spec.name, at: now, suffix: nil)
         let file = try SnapshotFile(path)
@@ -59,7 +63,7 @@ struct SurvivorRescue {
         let interruption = Interruption(stop: StopSignal(), report: {})
         defer { interruption.end() }
         do {
-          unchanged = "no data was changed; the member of \(host) runs as before"
+          unchanged = "no data was changed; the member of \(host) is as it was"
           let progress = ReadingProgress(host: host, console: console)
           let taking = Task {
             try await driver.run.takeSnapshot(
@@ -85,6 +89,28 @@ struct SurvivorRescue {
       driver.problems.report(.interrupted(fix: "run the same command again"), now: unchanged)
       throw ExitStatus.interrupted.code
     } catch { throw driver.fail(error, now: unchanged) }
+  }
+
+  /// Gives reinstalled hosts their programs and certificates.
+  ///
+  /// - Returns: What the hosts have then.
+  private func prepare(_ driver: RunDriver, _ before: ClusterRun.SurveyResult) async throws -> ClusterRun.SurveyResult {
+    let plan = try await driver.plan(.prepareRescue, survey: before)
+    driver.reporter.finish()
+    if !plan.isEmpty {
+      PlanOutput(console: console, showsDifferences: false, showsEachHost: driver.isVerbose, total: "plan").show(plan)
+    }
+    if let status = driver.report(findingsOf: plan) { throw status }
+    driver.reporter.follow(plan)
+    let report = await driver.run.execute(plan, stop: StopSignal())
+    driver.reporter.finish()
+    guard report.outcome == .done else {
+      driver.tell(report.failures, now: "no data was changed")
+      throw ExitStatus(of: report.failures.map(\.code)).code
+    }
+    let survey = try await driver.run.survey()
+    if let failure = survey.failures.first { throw failure }
+    return plan.onlyResumes ? try await prepare(driver, survey) : survey
   }
 
   /// The path of the snapshot with a checksum, among those in the cluster's folder.
@@ -114,10 +140,14 @@ struct SurvivorRescue {
       console.progress("No member has more of the cluster's data than \(host): \(all.joined(separator: ", ")).")
     }
     let needed = spec.hosts.count / 2 + 1
-    if survivors.count >= needed {
+    // The member of a reinstalled host cannot be started.
+    let startable = spec.hosts.count { host in
+      survivors.contains { $0.host == host.name } && survey.observed[host.name]?.record(host.layout) != nil
+    }
+    if startable >= needed {
       driver.tell([
         Finding(
-          .warning, code: "restore.data-left", what: "\(survivors.count) of \(spec.hosts.count) hosts have their data",
+          .warning, code: "restore.data-left", what: "\(startable) of \(spec.hosts.count) hosts have their data",
           why: "\(needed) members that start are a quorum again, and nothing is lost then",
           fix: "try that first: quorate apply")
       ])

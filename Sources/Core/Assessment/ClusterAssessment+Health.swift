@@ -23,10 +23,13 @@ extension ClusterAssessment {
     let observation = observation ?? survey.cluster(settings.spec)
     var look = HealthLook(observation: observation, health: ClusterHealth(observation))
     guard !look.health.isHealthy else { return look }
-    let diagnoses = await diagnoses(survey)
+    let services = await services(survey)
+    let diagnoses = services.compactMapValues(\.diagnosis)
+    var causes = await standingCauses(survey, look.observation, services)
     let deadline = ContinuousClock.now + patience
     var trouble = await trouble(look.observation, diagnoses, withReasons: false)
-    while look.health.mayComeRight(look.observation, without: hopeless(trouble)), ContinuousClock.now < deadline,
+    while look.health.mayComeRight(look.observation, without: hopeless(trouble).union(causes.keys)),
+      ContinuousClock.now < deadline,
       (try? await Task.sleep(for: .seconds(1))) != nil
     {
       look.observation = await observe(keeping: look.observation)
@@ -40,8 +43,17 @@ extension ClusterAssessment {
       look.health = ClusterHealth(look.observation)
     }
     guard !look.health.isHealthy else { return look }
-    look.health = ClusterHealth(
-      look.observation, trouble: await self.trouble(look.observation, diagnoses, withReasons: true))
+    let failing = Set(look.health.findings.filter { $0.subject == .etcd(.notServing) }.compactMap(\.host))
+    let unexplained = settings.spec.hosts.filter { failing.contains($0.name) && causes[$0.name] == nil }
+    trouble = await self.trouble(on: unexplained, diagnoses, withReasons: true)
+    causes.merge(await causesInProcesses(on: unexplained, look.observation, trouble)) { first, _ in first }
+    for (index, member) in look.observation.members.enumerated() {
+      if sessions[member.host] == nil { trouble[member.host, default: MemberTrouble()].isUnasked = true }
+      guard let cause = causes[member.host] else { continue }
+      trouble[member.host, default: MemberTrouble()].cause = cause
+      if case .unreachable = member.health { look.observation.members[index].health = .unreachable(cause.what) }
+    }
+    look.health = ClusterHealth(look.observation, trouble: trouble)
     return look
   }
 
@@ -58,7 +70,7 @@ extension ClusterAssessment {
       return seen.hasData(host.layout)
     }
     guard !silent.observed.isEmpty else { return [] }
-    let trouble = await trouble(observation, await diagnoses(silent), withReasons: true)
+    let trouble = await trouble(observation, await services(silent).compactMapValues(\.diagnosis), withReasons: true)
     return ClusterHealth(observation, trouble: trouble).damage(trouble)
   }
 
@@ -79,16 +91,15 @@ extension ClusterAssessment {
     return observation
   }
 
-  /// How the service manager finds out on each host what is wrong with its member.
-  private func diagnoses(_ survey: ClusterRun.SurveyResult) async -> [String: MemberDiagnosis] {
-    var diagnoses: [String: MemberDiagnosis] = [:]
+  /// What the service manager says of each host's member.
+  private func services(_ survey: ClusterRun.SurveyResult) async -> [String: ServiceReply] {
+    var services: [String: ServiceReply] = [:]
     for host in settings.spec.hosts {
       guard let observed = survey.observed[host.name] else { continue }
       let context = context(of: host, token: nil, phase: .existing)
-      let reply = try? await settings.plugins.serviceManager.service(for: context, answers: observed.answers)
-      diagnoses[host.name] = reply?.diagnosis
+      services[host.name] = try? await settings.plugins.serviceManager.service(for: context, answers: observed.answers)
     }
-    return diagnoses
+    return services
   }
 
   /// Asks the hosts of silent members what is wrong with them.
@@ -98,14 +109,20 @@ extension ClusterAssessment {
     let silent = settings.spec.hosts.filter { host in
       if case .unreachable? = observation[host.name]?.health { sessions[host.name] != nil } else { false }
     }
-    let found = await forEachHost(silent) { host -> Result<MemberTrouble, RunFailure> in
+    return await trouble(on: silent, diagnoses, withReasons: withReasons)
+  }
+
+  private func trouble(
+    on hosts: [HostSpec], _ diagnoses: [String: MemberDiagnosis], withReasons: Bool
+  ) async -> [String: MemberTrouble] {
+    let found = await forEachHost(hosts) { host -> Result<MemberTrouble, RunFailure> in
       guard let session = sessions[host.name], let diagnosis = diagnoses[host.name] else {
         return .failure(RunFailure.notConnected(host))
       }
       return .success(await cause(on: session, diagnosis, withReasons: withReasons))
     }
     var trouble: [String: MemberTrouble] = [:]
-    for (host, answer) in zip(silent, found) {
+    for (host, answer) in zip(hosts, found) {
       if case .success(let own) = answer { trouble[host.name] = own }
     }
     return trouble

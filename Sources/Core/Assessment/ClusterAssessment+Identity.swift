@@ -27,9 +27,24 @@ extension ClusterAssessment {
       let context = context(of: host, token: identity.token, phase: identity.phase)
       findings += try await settings.plugins.serviceManager.service(for: context, answers: observed.answers).findings
         .besidesRestore(observed.restore(host.layout))
-        .besidesLostData([Preflight.lostData(host, observed)].compactMap(\.self))
+        .besidesCauses([Preflight.lostData(host, observed)].compactMap(\.self))
     }
     return identity.apartFindings(settings.spec)
-      + findings.filter { $0.isOfMember && $0.severity != .note }
+      + findings.filter { $0.isOfMember && $0.severity != .note } + diskWarnings(survey)
+  }
+
+  /// Data disks that are nearly full, and members that serve without theirs.
+  private func diskWarnings(_ survey: ClusterRun.SurveyResult) -> [Finding] {
+    let members = survey.cluster(settings.spec)
+    return settings.spec.hosts.flatMap { host -> [Finding] in
+      guard let seen = survey.observed[host.name], seen.hasData(host.layout) else { return [] }
+      // Four pieces of the log, and a second database: one that is defragmented, or that the leader sends.
+      let needed = (256 << 20) + Int(members[host.name]?.status?.databaseSize ?? 0)
+      let serves = members[host.name]?.health.isHealthy == true
+      return [
+        Preflight.littleRoom(host, seen, needed: needed),
+        serves ? DataMount(host: host, seen: seen).finding(serves: true) : nil,
+      ].compactMap(\.self)
+    }
   }
 }

@@ -20,21 +20,34 @@ extension ClusterRun {
       spec.hosts.compactMap { host in observed[host.name].flatMap { Preflight.lostData(host, $0) } }
     }
 
-    /// The finding that there is no cluster yet: every host was seen, none has the record of a founded member, and no
-    /// member answers. A cluster made without Quorate has no records before the first `apply`.
+    /// The finding that the hosts have no cluster: every host was seen, none has the record of a founded member, and no
+    /// member answers. A cluster made without Quorate has no records before the first `apply`. If the hosts show what
+    /// became of the cluster, the finding says that.
     public func notFounded(_ spec: ClusterSpec) -> Finding? {
+      guard cluster(spec).members.allSatisfy({ !$0.health.isHealthy && $0.memberList == nil }) else { return nil }
+      let seen = spec.hosts.compactMap { host in observed[host.name].map { (host: host, seen: $0) } }
+      let removals = seen.compactMap { $0.seen.removal($0.host.layout)?.finding(on: $0.host.name) }
+      if removals.count == seen.count, let removal = removals.last { return removal }
       guard failures.isEmpty, spec.adopted == nil,
-        !spec.hosts.contains(where: { observed[$0.name]?.record($0.layout)?.isFounded == true }),
-        cluster(spec).members.allSatisfy({ !$0.health.isHealthy && $0.memberList == nil })
+        !seen.contains(where: { $0.seen.record($0.host.layout)?.isFounded == true })
       else { return nil }
       // The members of a restored cluster have no ids before they start.
-      let restores = spec.hosts.compactMap { host in
-        observed[host.name].flatMap { Preflight.unfinishedRestore(host, $0) }
+      if let restore = seen.lazy.compactMap({ Preflight.unfinishedRestore($0.host, $0.seen) }).first { return restore }
+      if let (host, seen) = seen.first(where: {
+        $0.seen.record($0.host.layout) == nil && $0.seen.hasData($0.host.layout)
+      }) {
+        return Preflight.unrecordedData(host, seen, isServed: false)
       }
-      if let restore = restores.first { return restore }
-      return Finding(
-        .error, code: "cluster.not-founded", what: "the cluster has not been created yet",
-        why: "no host has a member's record, and no member answers", fix: "run quorate plan, then quorate apply")
+      return seen.lazy.compactMap { DataMount(host: $0.host, seen: $0.seen).finding(serves: false) }.first ?? .noCluster
+    }
+
+    /// What `status` and `health` report of the members.
+    ///
+    /// - Parameter others: What the service manager says of them.
+    package func findings(_ health: ClusterHealth, after others: [Finding], _ spec: ClusterSpec) -> [Finding] {
+      let lost = lostData(spec)
+      let rest = notFounded(spec).map { others + (lost.contains($0) ? [] : [$0]) } ?? health.findings(after: others)
+      return besidesRestore(lost + rest, spec)
     }
 
     /// What the members answered, each asked alone.
@@ -52,6 +65,15 @@ extension ClusterRun {
         })
     }
   }
+}
+
+extension Finding {
+  /// The finding that the hosts have no cluster. Hosts that were all lost and replaced look like new ones.
+  static let noCluster = Finding(
+    .error, code: "cluster.not-founded", what: "there is no cluster on the hosts",
+    why: "no host has a member's record: the cluster has not been created yet, or all its hosts were lost",
+    fix: "if it existed before, restore its latest snapshot: quorate restore FILE. To create a new, empty cluster, run "
+      + "quorate plan, then quorate apply")
 }
 
 extension ClusterAssessment {

@@ -4,23 +4,25 @@ extension ClusterAssessment {
   func survivors(_ survey: ClusterRun.SurveyResult) async -> [SurvivorData] {
     let hosts = settings.spec.hosts.filter { survey.observed[$0.name]?.hasData($0.layout) == true }
     let members = survey.cluster(settings.spec).members
-    let (toolkit, clock) = (settings.toolkit, settings.wallClock)
-    let looked = await forEachHost(hosts) { [sessions] host -> Result<SurvivorData, RunFailure> in
-      let look = Survey([.command(id: "look", RestoreScript.looking("look", host.layout, timeoutSeconds: 100))])
-      var said = ""
-      if let session = sessions[host.name],
-        let seen = try? await look.observe(session, toolkit: toolkit, wallClock: clock)
-      {
-        said = seen.answers.output("look") ?? ""
-      }
-      var data = SurvivorData(host: host.name, looked: said)
-      if let status = members.first(where: { $0.host == host.name })?.status {
-        // Its latest state may not be in the file yet.
-        data.committedIndex = Swift.max(data.committedIndex ?? 0, status.raftIndex)
-        data.clusterID = status.clusterID
-      }
-      return .success(data)
+    return await logs(on: hosts).map { data in
+      guard let status = members.first(where: { $0.host == data.host })?.status else { return data }
+      var data = data
+      // Its latest state may not be in the file yet.
+      data.committedIndex = Swift.max(data.committedIndex ?? 0, status.raftIndex)
+      data.clusterID = status.clusterID
+      return data
     }
-    return looked.compactMap { try? $0.get() }
+  }
+
+  /// Reads the end of the write-ahead log on each host. What cannot be read is nil in the answer.
+  func logs(on hosts: [HostSpec]) async -> [SurvivorData] {
+    let probes = hosts.map { host in
+      (host.name, [Probe.command(id: "look", RestoreScript.looking("look", host.layout, timeoutSeconds: 100))])
+    }
+    var said: [String: String] = [:]
+    for case (let host, .success(let seen)) in await look(Dictionary(probes) { first, _ in first }) {
+      said[host.name] = seen.answers.output("look")
+    }
+    return hosts.map { SurvivorData(host: $0.name, looked: said[$0.name] ?? "") }
   }
 }

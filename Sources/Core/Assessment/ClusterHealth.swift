@@ -26,7 +26,19 @@ public struct ClusterHealth: Sendable, Codable, Hashable {
   public var margin: Int { healthyVoters - quorum }
 
   /// Whether enough members serve for the cluster to take writes.
-  public var hasQuorum: Bool { voters > 0 && margin >= 0 }
+  public var hasQuorum: Bool { voters > 0 && margin >= 0 || unasked?.haveQuorum == true }
+
+  /// The voters that were not asked: they are not in the configuration, or their hosts could not be reached.
+  private struct Unasked: Codable, Hashable {
+    var count: Int
+    /// Whether the cluster is known to have a quorum with them.
+    var haveQuorum: Bool
+  }
+
+  private var unasked: Unasked?
+
+  /// How many voters may or may not serve, because they were not asked. ``margin`` does not count them.
+  package var unknownVoters: Int { unasked?.count ?? 0 }
 
   /// Whether nothing is wrong.
   public var isHealthy: Bool { !findings.contains { $0.severity == .error } }
@@ -51,6 +63,12 @@ public struct ClusterHealth: Sendable, Codable, Hashable {
     learners = facts.learners
     hashes = HashComparison(observation)
     findings = []
+    let unknown = facts.voters.count { facts.host(of: $0).map { trouble[$0.host]?.isUnasked == true } ?? true }
+    if unknown > 0 {
+      // A member that reports healthy has just read by a quorum.
+      let isProven = facts.voters.contains { facts.serves($0) } && healthyVoters + unknown >= quorum
+      unasked = Unasked(count: unknown, haveQuorum: isProven)
+    }
     findings =
       (aboutCluster(facts, leaders, trouble) + aboutMembers(facts, trouble) + aboutConfiguration(facts)).sorted {
         Self.rank($0.severity) < Self.rank($1.severity)
@@ -59,7 +77,10 @@ public struct ClusterHealth: Sendable, Codable, Hashable {
 
   /// What to try, in this order, if too few members serve.
   private static func waysBack(_ facts: ClusterFacts, _ trouble: [String: MemberTrouble]) -> String {
-    canBeRebuilt(facts, trouble)
+    if canBeRebuilt(facts, trouble), trouble.values.contains(where: { $0.cause != nil }) {
+      return "deal with the causes that are reported for the hosts; they do not call for a restore"
+    }
+    return canBeRebuilt(facts, trouble)
       ? "quorate apply starts members that are down; quorate certs check says whether certificates have expired; if "
         + "too many members have lost their data: quorate restore FILE"
       : "too many members cannot read their data. Recreate the cluster from a snapshot (quorate restore FILE), or "
@@ -108,12 +129,13 @@ public struct ClusterHealth: Sendable, Codable, Hashable {
     }
     let answering = facts.voters.count { facts.status(of: $0) != nil }
     if !hasQuorum, answering >= quorum, facts.leaders(among: facts.voters).isEmpty {
+      let isExplained = trouble.values.contains { $0.cause != nil }
       findings.append(
         Finding(
           .error, code: "etcd.no-leader", what: "the members have no leader: \(answering) of \(voters) voters answer",
-          why:
-            "either an election is running, which takes a second or two, or they cannot reach each other's peer ports",
-          fix: "check again: quorate health"))
+          why: isExplained
+            ? "" : "either an election is running, which takes a second or two, or they cannot talk to each other",
+          fix: isExplained ? Self.waysBack(facts, trouble) : "check again: quorate health"))
     } else if !hasQuorum {
       findings.append(
         Finding(
@@ -156,6 +178,10 @@ public struct ClusterHealth: Sendable, Codable, Hashable {
   private func aboutMembers(_ facts: ClusterFacts, _ trouble: [String: MemberTrouble]) -> [Finding] {
     var findings: [Finding] = []
     for member in facts.observation.members {
+      if let cause = trouble[member.host]?.cause {
+        findings.append(cause)
+        continue
+      }
       switch member.health {
       case .healthy:
         guard facts.list != nil || member.silence != nil, member.memberID == nil else { break }
@@ -169,16 +195,21 @@ public struct ClusterHealth: Sendable, Codable, Hashable {
       // The alarm is the fault, and has its own finding.
       case .unhealthy where facts.member(on: member.host).map { facts.serves($0, apartFromAlarms: true) } == true: break
       case .unhealthy:
+        // It runs, so nothing in its log has ended it.
+        let known = trouble[member.host].flatMap { $0.logged == nil || $0.isDataDamaged ? nil : $0 }
         findings.append(
           Finding(
             .error, code: "etcd.member-unhealthy", host: member.host,
-            what: "the member reports unhealthy: \(member.complaint ?? "")"))
+            what: "the member reports unhealthy: \(member.complaint ?? "")",
+            why: known?.reason.map { "its log says: \($0)" } ?? "",
+            fix: known.map { fix(MemberTrouble(reason: $0.reason), of: member.host, isRebuilt: hasQuorum) } ?? ""))
       case .unreachable(let why):
         let known = trouble[member.host]
         findings.append(
           Finding(
             .error, code: "etcd.member-unreachable", host: member.host,
-            what: known?.failure == nil ? "the member does not answer" : "the member does not come up",
+            what: (known?.failure == nil ? "the member does not answer" : "the member does not come up")
+              + (known?.isDataDamaged == true ? ": its data is damaged" : ""),
             why: known?.text ?? why,
             fix: known.map { fix($0, of: member.host, isRebuilt: Self.canBeRebuilt(facts, trouble)) } ?? ""))
       }
@@ -195,8 +226,13 @@ public struct ClusterHealth: Sendable, Codable, Hashable {
 
   /// What helps a member that does not come up. One that is only slow needs nothing.
   private func fix(_ trouble: MemberTrouble, of host: String, isRebuilt: Bool) -> String {
-    if trouble.isDataDamaged { return isRebuilt ? rebuilding(host) : "" }
-    if trouble.isFlagRefused { return "correct the flag in the configuration, then run quorate apply" }
+    if let fix = trouble.logged?.fix(then: "run quorate apply") { return fix }
+    if trouble.logged == .otherCluster {
+      // Members on both sides log this. Only a quorum shows which side has the right data.
+      return "one side has the data of another cluster: check that each host has the right disk mounted"
+        + (hasQuorum ? ". Otherwise \(rebuilding(host))" : "")
+    }
+    if trouble.logged != nil { return isRebuilt ? rebuilding(host) : "" }
     return trouble.failure == nil ? "" : "once the cause is fixed, run quorate apply"
   }
 
@@ -215,9 +251,11 @@ public struct ClusterHealth: Sendable, Codable, Hashable {
           Finding(
             .error, code: "etcd.member-not-configured",
             what: "\(member.label) is a member, but not a host in the configuration",
-            why: "it is at \(member.peerURLs.joined(separator: ", ")); it was not asked, so it counts as down here",
-            fix: "if a run that adds or replaces a member was interrupted, run that command again; otherwise add the "
-              + "host to the configuration, or remove the member: quorate apply"))
+            why: "it is at \(member.peerURLs.joined(separator: ", ")); it was not asked, so its state is unknown",
+            fix:
+              "if a run that adds or replaces a member was interrupted, run that command again; otherwise check that "
+              + "this configuration is the current one, and add the host to it. Without that, quorate apply removes the "
+              + "member"))
         continue
       }
       if !member.hasStarted {
@@ -258,7 +296,8 @@ public struct ClusterHealth: Sendable, Codable, Hashable {
 extension ClusterHealth {
   /// Its findings after others. A service manager's warning goes if it says less of the same member.
   public func findings(after others: [Finding]) -> [Finding] {
-    others.besidesFailing(on: findings.filter { $0.severity == .error }) + findings
+    let rest = others.filter { other in !findings.contains { $0.code == other.code && $0.host == other.host } }
+    return rest.besidesCauses(findings).besidesFailing(on: findings.filter { $0.severity == .error }) + findings
   }
 
   /// What it says of members whose data is damaged, as warnings: why each does not come up, and what helps.

@@ -6,9 +6,10 @@ enum CoreProbes {
   /// The largest certificate, key or configuration file that is read, in bytes.
   static let fileLimit = 65_536
 
-  static func probes(for host: HostSpec) -> [Probe] {
+  /// What shows whether a host has a member's data, and on which disk.
+  static func dataProbes(for host: HostSpec) -> [Probe] {
     let layout = host.layout
-    var probes: [Probe] = [
+    return [
       // The nearest folders that exist: for files, then for data. The text is a constant, the paths are arguments.
       .command(
         id: freeSpace,
@@ -20,6 +21,15 @@ enum CoreProbes {
             layout.kubernetesFolder, layout.dataFolder,
           ],
           timeoutSeconds: 5)),
+      .folder(path: layout.walFolder), .file(path: layout.memberRecord, limit: fileLimit),
+      .file(path: DataMount.table(layout), limit: fileLimit),
+    ]
+  }
+
+  static func probes(for host: HostSpec) -> [Probe] {
+    let layout = host.layout
+    var probes = dataProbes(for: host)
+    probes += [
       .file(path: machineIDPath, limit: 256), .file(path: ProbeAnswers.askingFolder, limit: 0),
       TCPSockets.probe,
       .file(path: layout.kubernetesFolder, limit: 0), .file(path: layout.pkiFolder, limit: 0),
@@ -27,16 +37,18 @@ enum CoreProbes {
       .file(path: layout.quorateFolder, limit: 0), .file(path: layout.pendingFolder, limit: 0),
       .file(path: layout.dataFolder, limit: 0),
       .file(path: layout.kubeadmConfiguration, limit: fileLimit),
-      .file(path: layout.memberRecord, limit: fileLimit), .file(path: layout.installedRecord, limit: fileLimit),
+      .file(path: layout.installedRecord, limit: fileLimit),
       .file(path: layout.authorityCertificate, limit: fileLimit), .file(path: layout.authorityKey, limit: 0),
       .file(path: layout.rotationFolder, limit: 0), .file(path: layout.nextAuthorityCertificate, limit: fileLimit),
       .file(path: layout.nextAuthorityKey, limit: 0),
-      .folder(path: layout.dataFolder + "/member"), .folder(path: layout.walFolder),
+      .folder(path: layout.dataFolder + "/member"),
+      .file(path: layout.dataFolder + "/member", limit: 0), .file(path: layout.walFolder, limit: 0),
       .file(path: layout.databaseFile, limit: 0), .folder(path: layout.manifestsFolder),
       .file(path: layout.staticPodManifest, limit: fileLimit), .file(path: layout.parkedManifest, limit: fileLimit),
       .file(path: layout.memberUnit, limit: fileLimit), .file(path: layout.restoreRecord, limit: fileLimit),
       .file(path: layout.restoreScript, limit: 0),
       .folder(path: layout.dataFolder),
+      .file(path: layout.pauseRecord, limit: 256), .file(path: layout.removalRecord, limit: fileLimit),
     ]
     // Below a root other than `/`, a host's member runs as the user who made the folders.
     if host.root == nil { probes += layout.dataFolder.foldersAbove.map { .file(path: $0, limit: 0) } }

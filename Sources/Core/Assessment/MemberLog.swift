@@ -2,11 +2,15 @@ internal import FoundationEssentials
 
 /// What a member's logs say of why it does not serve: one line, the one that a reader would look for.
 ///
-/// It reads etcd's lines from both of its loggers (`zap`: JSON, etcd's default since 3.5; `capnslog`: text), those of
-/// the Go runtime if a program ends in a panic, the kubelet's (`klog`), and those of what starts etcd for Quorate.
+/// It reads etcd's lines from both of its loggers (`zap`: JSON, etcd's default since 3.5, or columns; `capnslog`: text),
+/// those of the Go runtime if a program crashes, the kubelet's (`klog`), and those of what starts etcd for Quorate.
 enum MemberLog {
   /// How much a line says.
   private enum Weight: Int, Comparable {
+    /// A peer does not answer, or the disk is slow: often a symptom of something else.
+    case symptom
+    /// A warning that names a known cause.
+    case warning
     /// Something went wrong; etcd went on.
     case error
     /// What ended it, or kept it from starting.
@@ -19,26 +23,52 @@ enum MemberLog {
   /// one.
   static func reason(in logs: [String]) -> String? {
     let found = logs.compactMap(reason)
-    return (found.first { $0.weight == .fatal } ?? found.first).map { HostWords.printable($0.text) }
+    return found.first { $0.weight == found.map(\.weight).max() }.map { HostWords.printable($0.text) }
   }
 
-  /// The last line that ended the member, or else the last error. Lines from before the member served no longer
-  /// matter.
+  /// The last line that ended the member, or else the last of the gravest ones. Lines from before the member served no
+  /// longer matter, nor do warnings from before it found a leader.
   private static func reason(in log: String) -> (weight: Weight, text: String)? {
     var best: (weight: Weight, text: String)?
     var wasFatal = false
-    for line in log.split(whereSeparator: \.isNewline) {
+    let lines = log.split(whereSeparator: \.isNewline)
+    for (index, line) in lines.enumerated() {
       if line.contains("ready to serve client requests") { best = nil }
-      guard let entry = entry(line) else {
+      if line.contains("elected leader"), best?.weight ?? .error < .error { best = nil }
+      guard var entry = entry(line), !isOfShutdown(entry.text) else {
         wasFatal = wasFatal && line.allSatisfy(\.isWhitespace)
         continue
       }
       // A logger that panics is followed by the runtime, which says the same with less.
       if wasFatal, line.hasPrefix("panic: ") { continue }
-      if entry.weight >= best?.weight ?? .error { best = entry }
+      if entry.text == "fault" || entry.text.hasPrefix("runtime error: ") {
+        entry.text = crash(entry.text, trace: lines[(index + 1)...].prefix(24))
+      }
+      // A member that stops itself has said why before.
+      if entry.text.hasSuffix("server is stopping") { entry.weight = .error }
+      if entry.weight >= best?.weight ?? .symptom { best = entry }
       wasFatal = entry.weight == .fatal
     }
     return best
+  }
+
+  /// Whether it is what etcd says of its listeners when it is stopped in good order: as errors, since 3.6.
+  private static func isOfShutdown(_ text: String) -> Bool {
+    [
+      "use of closed network connection", "http: Server closed", "mux: server closed", "mux: listener closed",
+      "grpc: the server has been stopped",
+    ].contains { text.hasSuffix($0) }
+  }
+
+  /// A crash that says nothing by itself, with its signal and with the function of etcd in which it happened.
+  private static func crash(_ text: String, trace: ArraySlice<Substring>) -> String {
+    let isBusError = trace.first?.hasPrefix("[signal SIGBUS") == true
+    let text = isBusError ? "SIGBUS: a file of its data is too short, or cannot be read" : text
+    // `go.etcd.io/etcd/server/v3/etcdserver.bootstrap({{0x7ffdf7c69738, 0x6}, …`
+    guard !isBusError, let frame = trace.first(where: { $0.hasPrefix("go.etcd.io/") }),
+      let arguments = frame.lastIndex(of: "("), let name = frame[..<arguments].split(separator: "/").last
+    else { return text }
+    return "\(text) (in \(name))"
   }
 
   private static func entry(_ line: Substring) -> (weight: Weight, text: String)? {
@@ -52,7 +82,7 @@ enum MemberLog {
       return (.fatal, String(line))
     }
     if let mark = line.firstRange(of: "quorate: ") { return supervisor(line[mark.upperBound...]) }
-    return classic(line) ?? kubelet(line)
+    return columns(line) ?? classic(line) ?? kubelet(line)
   }
 
   private struct Entry: Decodable {
@@ -64,21 +94,41 @@ enum MemberLog {
   /// `{"level":"fatal","ts":"…","caller":"…","msg":"discovery failed","error":"walpb: crc mismatch",…}`
   private static func structured(_ line: Substring) -> (weight: Weight, text: String)? {
     guard let entry = try? JSONDecoder().decode(Entry.self, from: Data(line.utf8)) else { return nil }
-    let text = entry.error.map { "\(entry.msg): \($0)" } ?? entry.msg
-    switch entry.level {
-    case "fatal", "panic", "dpanic": return (.fatal, text)
-    case "error": return (.error, text)
-    default: return entry.msg == "failed to verify flags" ? (.fatal, text) : nil
+    return weighed(entry.error.map { "\(entry.msg): \($0)" } ?? entry.msg, level: entry.level)
+  }
+
+  private struct Details: Decodable { var error: String? }
+
+  /// With `--log-format=console`, between tabs: the time, the level, perhaps the logger, the caller, the message, and
+  /// perhaps `{"error": "…"}`.
+  private static func columns(_ line: Substring) -> (weight: Weight, text: String)? {
+    let columns = line.split(separator: "\t")
+    guard line.first?.isNumber == true, columns.count >= 4, let last = columns.last else { return nil }
+    let details = last.hasPrefix("{") ? try? JSONDecoder().decode(Details.self, from: Data(last.utf8)) : nil
+    let message = last.hasPrefix("{") ? columns[columns.count - 2] : last
+    return weighed(details?.error.map { "\(message): \($0)" } ?? String(message), level: String(columns[1]))
+  }
+
+  /// The weight of a line of etcd's. It logs some causes as mere warnings, among many that are harmless.
+  private static func weighed(_ text: String, level: String) -> (weight: Weight, text: String)? {
+    if ["fatal", "panic", "dpanic"].contains(level) { return (.fatal, text) }
+    if text.contains("verify flags") || text.contains("error verifying flags") { return (.fatal, text) }
+    guard level == "error" || level == "warn" else { return nil }
+    switch LoggedCause(text) {
+    case .removed: return (.fatal, text)
+    case _ where level == "error": return (.error, text)
+    case .otherCluster, .certificate, .fullDisk, .failingDisk: return (.warning, text)
+    case .silentPeer, .slowDisk: return (.symptom, text)
+    default: return nil
     }
   }
 
   /// `2026-12-20 02:29:51.604452 C | mvcc/backend: cannot open database at … (invalid database)`
   private static func classic(_ line: Substring) -> (weight: Weight, text: String)? {
     guard let mark = line.firstRange(of: " | "), line.first?.isNumber == true else { return nil }
-    let head = line[..<mark.lowerBound]
-    let text = line[mark.upperBound...]
-    if head.hasSuffix(" C") || text.contains("error verifying flags") { return (.fatal, String(text)) }
-    return head.hasSuffix(" E") ? (.error, String(text)) : nil
+    let levels: [Character: String] = ["C": "fatal", "E": "error", "W": "warn"]
+    let level = line[..<mark.lowerBound].last.flatMap { levels[$0] }
+    return weighed(String(line[mark.upperBound...]), level: level ?? "info")
   }
 
   /// `E1220 02:29:51.604452    1234 pod_workers.go:1298] "Error syncing pod, skipping" err="… with ErrImagePull: …"`
@@ -100,48 +150,5 @@ enum MemberLog {
   private static func supervisor(_ text: Substring) -> (weight: Weight, text: String)? {
     let history = ["asked to stop", "found the member", "the member ended", "etcd ended with status"]
     return history.contains { text.hasPrefix($0) } ? nil : (.fatal, String(text))
-  }
-}
-
-/// What was found out about a member that does not answer, on its own host.
-public struct MemberTrouble: Sendable, Codable, Hashable {
-  /// Why it does not come up and will not by waiting, as its service manager says; nil: it may be starting.
-  public var failure: String?
-  /// The line of its logs that says why; nil: none does.
-  public var reason: String?
-
-  /// Makes a value.
-  public init(failure: String? = nil, reason: String? = nil) {
-    self.failure = failure
-    self.reason = reason
-  }
-
-  /// Both in a sentence; nil if nothing is known.
-  public var text: String? {
-    guard let failure else { return reason }
-    guard let reason, !failure.contains(reason) else { return failure }
-    return "\(failure): \(reason)"
-  }
-
-  /// Whether etcd says that it cannot read its data. It ends before it answers anybody then, whatever is done but to give it
-  /// other data.
-  ///
-  /// The words are those of bbolt (`db.go`, `freelist.go`: "invalid database", "checksum error", "freepages", "page … already
-  /// freed"), of etcd's log (`server/wal`, `walpb`: "crc mismatch", "file not found") and of raft (`log.go`: "tocommit(…) is
-  /// out of range … Was the raft log corrupted, truncated, or lost?").
-  public var isDataDamaged: Bool {
-    let text = (reason ?? "").lowercased()
-    return [
-      "invalid database", "checksum error", "crc mismatch", "freepages", "already freed", "page expected to be",
-      "invalid page type", "wal: file not found", "wal: slice bounds", "tocommit(", "corrupt",
-      "failed to find database snapshot file", "snapshot file doesn't exist", "unexpected fault address",
-    ].contains { text.contains($0) }
-  }
-
-  /// Whether etcd refused the flags that it was given.
-  public var isFlagRefused: Bool {
-    let text = reason ?? ""
-    return text.contains("flag provided but not defined") || text.contains("for flag ") || text.contains("verify flags")
-      || text.contains("verifying flags")
   }
 }

@@ -33,18 +33,25 @@ public struct ObservedHost: Sendable, Codable, Hashable {
   /// The addresses and ports with a listener.
   public var listeners: [NetworkEndpoint] { answers.listeners }
 
+  /// Whether a program listens on an address and port.
+  func listens(on endpoint: NetworkEndpoint) -> Bool {
+    listeners.contains { $0.port == endpoint.port && ($0.address == endpoint.address || $0.address.isUnspecified) }
+  }
+
   /// The free space where etcd's data is, or will be, in bytes.
-  public var freeBytes: Int? { freeSpaces.last ?? nil }
+  public var freeBytes: Int? { fileSystems.last?.freeBytes }
 
   /// The free space where certificates and configuration are, or will be, in bytes; nil: it is not known.
-  public var freeBytesForFiles: Int? { freeSpaces.count > 1 ? freeSpaces.first ?? nil : nil }
+  public var freeBytesForFiles: Int? { fileSystems.count > 1 ? fileSystems.first?.freeBytes : nil }
 
-  /// What `df` said of each folder that it was asked about.
-  private var freeSpaces: [Int?] {
+  /// What `df` said of the folder for files, then of the one for data; empty if it did not answer for both.
+  var fileSystems: [(freeBytes: Int?, mountPoint: String)] {
     let lines = answers.output(CoreProbes.freeSpace)?.split(separator: "\n") ?? []
     return lines.filter { !$0.hasPrefix("Filesystem") }.map { line in
       let fields = line.split(separator: " ", omittingEmptySubsequences: true)
-      return fields.count >= 4 ? Int(fields[3]).map { $0 * 1024 } : nil
+      // The mount point follows the capacity, and may contain blanks.
+      let mountPoint = line.firstRange(of: "% ").map { String(line[$0.upperBound...]).trimmed }
+      return (fields.count >= 4 ? Int(fields[3]).map { $0 * 1024 } : nil, mountPoint ?? "/")
     }
   }
 
@@ -76,6 +83,14 @@ public struct ObservedHost: Sendable, Codable, Hashable {
   /// starts as a new member, whatever else is there (etcd `server/storage/wal/util.go`, `Exist`).
   public func hasData(_ layout: HostLayout) -> Bool {
     answers.folder(layout.walFolder)?.contains { $0.hasSuffix(".wal") } == true
+  }
+
+  /// The folder on the way to a member's log that the login user cannot enter: what is in it is unknown.
+  func closedDataFolder(_ layout: HostLayout) -> String? {
+    guard let login = answers.login, login.user != "root", !hasData(layout) else { return nil }
+    return [layout.dataFolder, layout.dataFolder + "/member", layout.walFolder].first { path in
+      answers.file(path).kind == .folder && answers.file(path).keepsOut(login)
+    }
   }
 
   /// Whether anything is left in the place of a member's data, with or without a log. It is set aside before other

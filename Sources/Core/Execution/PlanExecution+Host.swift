@@ -100,7 +100,10 @@ extension PlanExecution {
         despiteAlarms: plan.clearsAlarms(by: stage), keepsStaged: isOwn && holds(.replacesPairsInUse, in: stage),
         failure: plan.diagnoses?[host]?.failure)
       do {
-        let replies = try await perform(program, steps, on: session, sending: files.total)
+        let replies =
+          holds(.firstGoesAhead, in: stage)
+          ? try await found(program, steps, on: session)
+          : try await perform(program, steps, on: session, sending: files.total)
         let own = output(of: steps, on: host, stage, program, replies)
         try await seeServed(program.operations, replies, stage, session)
         return .success(own)

@@ -30,6 +30,7 @@ extension PlanExecution {
           validitySeconds: plan.spec.certificates.validitySeconds)
         let written = plan.writtenRecord(of: host)
         (record.madeFolders, record.formerClusters) = (written?.madeFolders, written?.formerClusters)
+        record.dataMount = written?.dataMount
         var slots = SlotValues()
         slots.set(Slot.record(of: host), record.json)
         return (slots, observation)

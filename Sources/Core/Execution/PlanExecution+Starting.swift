@@ -36,8 +36,32 @@ extension PlanExecution {
     }
   }
 
+  /// How long founding members may take to find each other before their ports are checked, in seconds.
+  private static let foundingPatience = 15
+
+  /// Runs a program that starts a founding member. Before members listen, a firewall that rejects connections looks
+  /// like an open port, so the ports are checked again early in the wait.
+  ///
+  /// - Throws: ``RunFailure`` if a port is closed; the same as ``perform(_:_:on:sending:)``.
+  func found(_ program: StepCompiler, _ steps: [Step], on session: HostSession) async throws -> [HostReply] {
+    guard let (first, rest) = program.splittingWait(after: Self.foundingPatience) else {
+      return try await perform(program, steps, on: session)
+    }
+    do { return try await perform(first, steps, on: session) } catch let error as HostProgramError where error.isTimeout
+    {
+      if let closed = await closedPort(of: session.host) { throw RunFailure(closed) }
+      return try await perform(rest, steps, on: session)
+    }
+  }
+
+  /// A closed peer port that keeps a host's member from the others, or them from it.
+  private func closedPort(of host: HostSpec) async -> Finding? {
+    let closed = await PeerPorts(assessment: assessment).closed(around: [host.name])
+    return closed.first { $0.host == host.name } ?? closed.first
+  }
+
   /// How to start a member that is not running according to its service manager; empty if it runs, or must not be
-  /// started: without its data it would vote against its earlier votes.
+  /// started: it is paused, or without its data it would vote against its earlier votes.
   func missingStart(_ session: HostSession) async -> [HostCommand] {
     let host = session.host
     let manager = settings.plugins.serviceManager
@@ -45,9 +69,10 @@ extension PlanExecution {
     guard let probes = try? await manager.probes(for: context),
       let observed = try? await Survey(CoreProbes.probes(for: host) + probes).observe(
         session, toolkit: settings.toolkit, wallClock: settings.wallClock),
-      Preflight.lostData(host, observed) == nil,
+      Preflight.lostData(host, observed) == nil, DataMount(host: host, seen: observed).missing == nil,
       let service = try? await manager.service(for: context, answers: observed.answers),
-      service.needsStart, !service.findings.contains(where: { $0.severity == .error })
+      service.needsStart, observed.pausedSince(host, service) == nil,
+      !service.findings.contains(where: { $0.severity == .error })
     else { return [] }
     return service.start
   }
@@ -57,6 +82,11 @@ extension PlanExecution {
     !holds(.startsEmptyMembers, in: stage) && !holds(.exchangesData, in: stage)
   }
 
+  private func causeInRunningMember(on host: HostSpec, _ trouble: MemberTrouble) async -> Finding? {
+    if let closed = await closedPort(of: host) { return closed }
+    return await assessment.causesInProcesses(on: [host], await observe(), [host.name: trouble])[host.name]
+  }
+
   /// Says in a failure why the member did not come up, as its own host knows it, and what helps.
   func explain(_ failure: inout RunFailure, _ session: HostSession, in stage: Stage.ID) async {
     guard let diagnosis = plan.diagnoses?[session.host.name] else {
@@ -64,6 +94,11 @@ extension PlanExecution {
       return
     }
     let trouble = await assessment.cause(on: session, diagnosis, withReasons: true)
+    if trouble.failure == nil, let cause = await causeInRunningMember(on: session.host, trouble) {
+      failure.why += "; \(cause.what): \(cause.why)"
+      failure.fix = cause.fix
+      return
+    }
     if let own = trouble.failure, !failure.why.contains(own) { failure.why += "; \(own)" }
     if let reason = trouble.reason {
       failure.why += "; its log says: \(reason)"
@@ -71,10 +106,17 @@ extension PlanExecution {
       failure.fix =
         "no log gives a reason: check the host itself (journalctl -e, dmesg), then run the same command again to go on"
     }
-    if trouble.isFlagRefused { failure.fix = "correct the flag in the configuration, then run the same command again" }
+    if let fix = trouble.logged?.fix(then: "run the same command again"), !fix.isEmpty { failure.fix = fix }
     guard trouble.isDataDamaged, startsMembersOnTheirData(stage) else { return }
     let health = ClusterHealth(await observe())
     failure.fix = health.rebuilding(session.host.name)
     if !health.hasQuorum { failure.fix += "; if too many members cannot read their data: quorate restore --help" }
+  }
+}
+
+extension RunFailure {
+  /// The failure that a finding describes.
+  init(_ finding: Finding) {
+    self.init(host: finding.host, code: finding.code, what: finding.what, why: finding.why, fix: finding.fix)
   }
 }

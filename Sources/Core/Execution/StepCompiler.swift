@@ -83,6 +83,23 @@ struct StepCompiler {
     if self.keepsStaged { add(.discard(stage: layout.stagingFolder(of: stage), onlyIfSeen: true)) }
   }
 
+  /// Two programs with the same indices: one whose wait for the member ends early, and one that continues with that
+  /// wait. Nil if there is no such wait, or it depends on what the program saw before a restart.
+  func splittingWait(after seconds: Int) -> (first: StepCompiler, rest: StepCompiler)? {
+    for case (let index, .await(let endpoint, let all, false, let alarms, let instance, let unchanged, let failure))
+      in operations.enumerated() where all > seconds
+    {
+      var (first, rest) = (self, self)
+      first.operations[index] = .await(
+        endpoint, seconds: seconds, restarted: false, despiteAlarms: alarms, instance: instance,
+        unchangedAfter: unchanged, failure: failure)
+      // What is done already gives way to the check of the lock.
+      rest.operations.replaceSubrange(..<index, with: repeatElement(operations[0], count: index))
+      return (first, rest)
+    }
+    return nil
+  }
+
   private mutating func add(_ operation: HostOperation, _ step: Int? = nil) {
     operations.append(operation)
     stepOfOperation.append(step)

@@ -1,8 +1,11 @@
 extension HostProgramError {
   /// Whether a member was waited for in vain; a wait also ends when its run has lost the lock.
   var tellsOfMember: Bool {
-    operation == "await" && ["not healthy", Self.notComingUp].contains { why.hasPrefix($0) }
+    isTimeout || operation == "await" && why.hasPrefix(Self.notComingUp)
   }
+
+  /// Whether the time for a wait ran out, although the member may still come up.
+  var isTimeout: Bool { operation == "await" && why.hasPrefix("not healthy") }
 
   /// Whether the service manager says that it is not running the member (``MemberDiagnosis/failure``), because
   /// something ended it.

@@ -25,6 +25,8 @@ public struct MemberRecord: Sendable, Codable, Hashable {
   /// The clusters that this one replaced through restores, the latest last: a host that was out meanwhile has a
   /// member of one of them. Nil if none is known.
   public var formerClusters: [FormerCluster]?
+  /// Where the disk with the member's data is mounted; nil if the data has no disk of its own, or if that is unknown.
+  var dataMount: String?
 
   /// Makes a record.
   public init(

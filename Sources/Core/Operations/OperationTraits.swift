@@ -23,6 +23,10 @@ package struct OperationTraits: Sendable, Hashable {
   var newHosts: [String] = []
   /// The hosts that are to be without etcd: the others' records say which cluster this is.
   var resetting: [String] = []
+  /// Whether it is refused if it would start a paused member.
+  var sparesPausedMembers = false
+  /// The host whose pause it is meant to end; nil: none.
+  var resuming: String?
   /// Whether the members' hashes are needed to plan it.
   package var comparesHashes = false
   /// Whether it can be planned and carried out while hosts cannot be reached. Their members count as down.

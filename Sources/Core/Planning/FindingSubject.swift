@@ -96,6 +96,10 @@ extension Finding {
       case lacks
       /// A disk is full, or will be.
       case room
+      /// The disk for etcd's data is not mounted.
+      case unmounted
+      /// It cannot reach the peer port of another host.
+      case peerPort
       /// Files are not as the program was told that they are.
       case unexpected
       /// It was changed since it was read.
@@ -124,7 +128,11 @@ extension Finding {
       case otherArguments
       /// It does not run.
       case notRunning
-      /// Its data is gone.
+      /// Its service manager refuses to start it.
+      case refused
+      /// It was stopped for work on its host.
+      case paused
+      /// Its data is gone, cannot be read, or was set aside when it was removed.
       case lostData
       case other
     }
@@ -285,6 +293,8 @@ extension Finding.Subject.Host {
       case _ where name.hasPrefix("clock"): .clock
       case "no-kubelet", "no-runtime", "no-etcd", "no-image", "swap": .lacks
       case _ where name.hasPrefix("disk"): .room
+      case "unmounted": .unmounted
+      case "peer-port": .peerPort
       case "expect": .unexpected
       case "changed": .changed
       case "holding": .lostLock
@@ -305,7 +315,9 @@ extension Finding.Subject.Member {
       case "failing": .failing
       case "other-arguments": .otherArguments
       case "not-running": .notRunning
-      case "data-lost": .lostData
+      case "refused": .refused
+      case "paused": .paused
+      case "data-lost", "data-unreadable", "removed": .lostData
       default: .other
       }
   }

@@ -32,6 +32,8 @@ struct HostComparison {
       append(pair, host, into: &part, &right)
     }
     keep(madeFiles, host, into: &part)
+    // Something else has started the member since, such as a reboot.
+    if host.isHealthy { part.leftovers += host.endingPause }
     let manifests = input.isFounded ? host.existing : host.founding
     for file in manifests.configuration { append(file, host, to: &part.files, &right) }
     if let joins {
@@ -228,6 +230,7 @@ struct HostComparison {
     if var seen, seen.isFounded, completed, seen.token == input.identity.token {
       seen.serviceManager = manager
       seen.validitySeconds = validity
+      seen.dataMount = host.dataMount
       return DesiredFile(path: path, mode: 0o600, content: .bytes(seen.json))
     }
     // What founding starts is asked for its ids during the run.
@@ -239,6 +242,7 @@ struct HostComparison {
       validitySeconds: validity)
     record.madeFolders = seen.map(\.madeFolders) ?? unmadeFolders(host)
     record.formerClusters = input.identity.formerClusters
+    record.dataMount = host.dataMount
     if completed, let ids = ids(of: host.host) { (record.clusterID, record.memberID) = ids }
     return DesiredFile(path: path, mode: 0o600, content: .bytes(record.json))
   }
@@ -269,6 +273,7 @@ struct HostComparison {
       validitySeconds: recordedValidity(after: host.observed.record(host.host.layout)))
     record.madeFolders = host.observed.record(host.host.layout).map(\.madeFolders) ?? unmadeFolders(host)
     record.formerClusters = input.identity.formerClusters
+    record.dataMount = host.dataMount
     return DesiredFile(path: host.host.layout.memberRecord, mode: 0o600, content: .bytes(record.json))
   }
 

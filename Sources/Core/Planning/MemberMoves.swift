@@ -10,6 +10,10 @@ struct MemberMoves: Sendable {
 
   /// By host, the data that is to come into the configuration's folder.
   var data: [String: Data] = [:]
+  /// The hosts whose former data folder is on a disk that is not mounted.
+  var unmounted: Set<String> = []
+  /// The hosts whose member's data is not lost, although the configuration's folder has none.
+  var elsewhere: Set<String> { unmounted.union(data.keys) }
   /// The hosts that the cluster's list of members has at another peer URL.
   var addresses: Set<String> = []
   /// The hosts whose members cannot be asked before they are restarted, since clients reach them elsewhere: they come first.

@@ -18,3 +18,11 @@ extension Step {
   /// Whether a member is taken out by it.
   fileprivate var removesVoter: Bool { if case .etcd(.remove) = self { true } else { false } }
 }
+
+extension Plan {
+  /// The hosts on which it starts a member that the others have never talked to.
+  var newMembers: Set<String> {
+    let starting = stages.filter { $0.rules.contains(.startsEmptyMembers) || $0.id == .restoring }
+    return Set(starting.flatMap(\.hosts).map(\.host)).intersection(spec.hosts.map(\.name))
+  }
+}

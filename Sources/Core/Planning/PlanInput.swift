@@ -71,6 +71,12 @@ struct HostInput: Sendable {
 
   func seen(_ path: String) -> ObservedFile { observed.answers.file(path) }
 
+  /// The mount point that its record should name. A member that serves without its disk has left that disk.
+  var dataMount: String? {
+    let mount = DataMount(host: host, seen: observed)
+    return mount.missing != nil && !isHealthy ? observed.record(host.layout)?.dataMount : mount.toRecord
+  }
+
   /// The folders in which interrupted runs left what they had staged.
   var stagingFolders: [String] {
     Stage.ID.own.map(host.layout.stagingFolder).filter { observed.answers.folder($0) != nil }
@@ -138,11 +144,7 @@ extension PlanInput {
   }
 
   /// The finding that there is no cluster yet, for verbs that need one.
-  var notFounded: Finding {
-    Finding(
-      .error, code: "cluster.not-founded", what: "the cluster has not been created yet",
-      why: "no host has a record of a member", fix: "run quorate apply")
-  }
+  var notFounded: Finding { .noCluster }
 
   /// The finding that a host which joins, or was reinstalled, cannot get certificates: found before anything is done
   /// for it.

@@ -10,15 +10,23 @@ extension PlanPreparation {
     guard identity.phase == .existing else { return moves }
     let hosts = settings.spec.hosts.filter { identity.apart[$0.name] == nil }
     moves.findAddresses(settings.spec, ClusterFacts(observation), survey.observed)
-    let folders = hosts.compactMap { host in
-      survey.observed[host.name]?.formerDataFolder(host.layout).map { (host.name, $0) }
+    var former: [String: HostSpec] = [:]
+    for var host in hosts {
+      guard let folder = survey.observed[host.name]?.formerDataFolder(host.layout) else { continue }
+      host.dataFolder = String(folder.dropFirst(host.layout.root.count))
+      former[host.name] = host
     }
-    let former = Dictionary(folders) { first, _ in first }
-    guard !former.isEmpty else { return moves }
-    for (host, seen) in await assessment.look(former.mapValues { [Probe.folder(path: $0 + "/member/wal")] }) {
-      guard let folder = former[host.name], let observed = survey.observed[host.name],
-        try seen.get().answers.folder(folder + "/member/wal")?.contains(where: { $0.hasSuffix(".wal") }) == true
-      else { continue }
+    for (host, seen) in await assessment.look(former.mapValues(CoreProbes.dataProbes)) {
+      guard let old = former[host.name], let observed = survey.observed[host.name] else { continue }
+      let folder = old.layout.dataFolder
+      let before = try seen.get()
+      guard before.hasData(old.layout) else {
+        let mount = DataMount(host: old, seen: before)
+        guard let (mountPoint, source) = mount.missing, !observed.hasData(host.layout) else { continue }
+        moves.unmounted.insert(host.name)
+        moves.findings.append(mount.unmounted(mountPoint, source: source))
+        continue
+      }
       guard !observed.hasData(host.layout) else {
         moves.findings.append(
           Finding(
@@ -31,8 +39,6 @@ extension PlanPreparation {
               + ShellWord.quoted(host.layout.dataFolder + "/member.old")))
         continue
       }
-      var old = host
-      old.dataFolder = String(folder.dropFirst(host.layout.root.count))
       let context = assessment.context(of: old, token: identity.token, phase: identity.phase)
       let service = try await settings.plugins.serviceManager.service(for: context, answers: observed.answers)
       moves.data[host.name] = MemberMoves.Data(folder: folder, stop: service.stop)

@@ -55,7 +55,7 @@ struct PlanPreparation {
     findings +=
       Preflight(
         spec: spec, observed: survey.observed, members: members, identity: identity,
-        joining: Set((membership?.joining ?? []).map(\.host)).union(moves.data.keys)
+        joining: Set((membership?.joining ?? []).map(\.host)).union(moves.elsewhere)
       ).findings + moves.findings
     let moved = Set(
       spec.hosts.filter { host in
@@ -105,8 +105,9 @@ struct PlanPreparation {
         authority: leavesCertificates ? nil : authority, now: now, windowSeconds: traits.renewalWindowSeconds)
       // It is expected that a joining member does not run yet.
       let joins = membership?.joining.contains { $0.host == host.name } == true
+      if let since = input.pausedSince { findings.append(.paused(host.name, since: since, .warning)) }
       findings += input.service.findings.filter { !joins || !$0.isOfMember || $0.severity == .error }
-        .besidesRestore(observed.restore(host.layout)).besidesLostData(findings)
+        .besidesRestore(observed.restore(host.layout)).besidesCauses(findings)
       findings += (identity.phase == .existing ? input.existing : input.founding).findings
       findings += EtcdFlagFault.findings(
         for: assessment.context(of: host, token: identity.token, phase: identity.phase), etcd: input.etcdVersion,
@@ -204,7 +205,7 @@ struct PlanPreparation {
     else { return nil }
     return Membership(
       spec: settings.spec, others: settings.otherHosts, facts: facts, observed: observed,
-      movingData: Set(moves.data.keys), rebuilding: rebuilding)
+      movingData: moves.elsewhere, rebuilding: rebuilding)
   }
 
   /// What can be done on hosts that leave, those that can be reached.
@@ -217,7 +218,8 @@ struct PlanPreparation {
       hosts.append(
         DepartingHost(
           host: host,
-          service: try await settings.plugins.serviceManager.service(for: context, answers: observed.answers)))
+          service: try await settings.plugins.serviceManager.service(for: context, answers: observed.answers),
+          record: DataMount(host: host, seen: observed).missing == nil ? observed.record(host.layout) : nil))
     }
     return hosts
   }

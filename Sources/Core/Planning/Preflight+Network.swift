@@ -54,13 +54,11 @@ extension Preflight {
     let own = Self.ownPorts(host, seen)
     guard !own.isEmpty || seen.record(host.layout) == nil && !seen.hasData(host.layout) else { return [] }
     let ports = [("client", host.ports.client), ("peer", host.ports.peer), ("metrics", host.ports.metrics)]
-    let listeners = seen.listeners
     return ports.compactMap { use, port in
       let address = use == "metrics" ? host.address.loopback : host.address
-      let isTaken = listeners.contains {
-        $0.port == port && ($0.address == address || $0.address.isUnspecified)
+      guard seen.listens(on: NetworkEndpoint(address: address, port: port)), !own.values.contains(port) else {
+        return nil
       }
-      guard isTaken, !own.values.contains(port) else { return nil }
       return Finding(
         .error, code: "host.port-taken", host: host.name, what: "port \(port), the \(use) port, is taken on \(address)",
         why: "another program listens there",

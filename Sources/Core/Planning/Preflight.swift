@@ -47,9 +47,19 @@ struct Preflight {
     return findings
   }
 
-  /// A member of a founded cluster whose data is gone. Under a kubelet nothing keeps it from starting empty.
+  /// A member of a founded cluster whose data is gone. Under a kubelet nothing keeps it from starting empty. If
+  /// the member was removed, that is the finding.
   static func lostData(_ host: HostSpec, _ seen: ObservedHost) -> Finding? {
-    guard let record = seen.record(host.layout), record.isFounded, !seen.hasData(host.layout) else { return nil }
+    if let removed = seen.removal(host.layout)?.finding(on: host.name) { return removed }
+    guard let record = seen.record(host.layout), record.isFounded, !seen.hasData(host.layout),
+      DataMount(host: host, seen: seen).missing == nil
+    else { return nil }
+    if let folder = seen.closedDataFolder(host.layout) {
+      return Finding(
+        .error, code: "member.data-unreadable", host: host.name, what: "\(folder) cannot be read",
+        why: "the user \(seen.user ?? "") has no access to it, so the state of the member's data is unknown",
+        fix: "give that user the folder and everything in it (chown -R), then run quorate apply")
+    }
     if let folder = seen.formerDataFolder(host.layout) {
       return Finding(
         .error, code: "member.data-lost", host: host.name,
@@ -68,6 +78,35 @@ struct Preflight {
       fix:
         "if the others are a quorum, quorate apply removes the member and adds it again as a learner; do not start it "
         + "as it is")
+  }
+
+  /// Data on a host that has no record of a member.
+  ///
+  /// - Parameter isServed: Whether members on other hosts serve: the cluster then does not need this data.
+  static func unrecordedData(_ host: HostSpec, _ seen: ObservedHost, isServed: Bool) -> Finding {
+    let folder = host.layout.dataFolder
+    let aside = "mv \(ShellWord.quoted(folder + "/member")) \(ShellWord.quoted(folder + "/member.old"))"
+    let mayBeNeeded = !isServed && seen.hasData(host.layout) && seen.removal(host.layout)?.members.isEmpty != false
+    return Finding(
+      .error, code: "data.foreign", host: host.name,
+      what: "\(folder) holds the data of a member that Quorate has no record of",
+      why: "the host may have been reinstalled or reset, or the data may be another cluster's; it is never overwritten",
+      fix: (mayBeNeeded
+        ? "if it is this cluster's data, bring the cluster back from it: quorate restore --from-member. Otherwise "
+        : "")
+        + "check the host's address; if no etcd uses the data, set it aside on the host: \(aside)")
+  }
+
+  /// A data disk that is short of space.
+  ///
+  /// - Parameter needed: The free space below which it is reported, in bytes.
+  static func littleRoom(_ host: HostSpec, _ seen: ObservedHost, needed: Int) -> Finding? {
+    guard let free = seen.freeBytes, free < needed else { return nil }
+    return Finding(
+      .warning, code: "host.disk", host: host.name,
+      what: "\(free >> 20) MiB are free on the disk of etcd's data (\(host.layout.dataFolder))",
+      why: "etcd's default quota is 2 GiB, its log grows by 64 MiB at a time, and it exits when it cannot write",
+      fix: "free some space, or set dataFolder to another disk")
   }
 
   /// A restore that was interrupted on a host.
@@ -135,11 +174,11 @@ struct Preflight {
     if hasData, record == nil, spec.adopted != nil, seen.restore(layout) == nil {
       if let foreign = unadoptable(host) { findings.append(foreign) }
     } else if hasData, record == nil, seen.restore(layout) == nil {
-      add(
-        .error, "data.foreign", "\(layout.dataFolder) holds the data of a member that Quorate has no record of",
-        "it may be another cluster's, or was kept by a reset; it is never overwritten",
-        "move it away if nobody needs it, or correct the host's address")
+      let isServed = members.members.contains { $0.host != host.name && $0.health.isHealthy }
+      findings.append(Self.unrecordedData(host, seen, isServed: isServed))
     }
+    let serves = members[host.name]?.health.isHealthy == true
+    if let unmounted = DataMount(host: host, seen: seen).finding(serves: serves) { findings.append(unmounted) }
     if let restore = Self.unfinishedRestore(host, seen) { findings.append(restore) }
     if let other = Self.otherServiceManager(spec, host, seen) { findings.append(other) }
     if let lost = Self.lostData(host, seen), !joining.contains(host.name), identity.apart[host.name] == nil {
@@ -162,21 +201,23 @@ struct Preflight {
         "members and certificates rely on clocks that agree", "set up time synchronisation (chrony) on the host")
     }
     // What a plan's steps need is asked for with them (DiskRoom).
-    if let free = seen.freeBytes, free < 2 << 30 {
-      add(
-        .warning, "host.disk", "\(free >> 20) MiB are free on the disk of etcd's data (\(layout.dataFolder))",
-        "etcd's default quota is 2 GiB, its log grows by 64 MiB at a time, and it exits when it cannot write",
-        "free some space, or set dataFolder to another disk")
-    }
+    if let full = Self.littleRoom(host, seen, needed: 2 << 30) { findings.append(full) }
     return findings
   }
 }
 
 extension [Finding] {
-  /// Without the advice to start a member that others say has lost its data: it must not start as it is.
-  func besidesLostData(_ others: [Finding]) -> [Finding] {
-    let lost = Set(others.filter { $0.subject == .member(.lostData) }.compactMap(\.host))
-    return filter { finding in finding.subject != .member(.notRunning) || !(finding.host.map(lost.contains) ?? false) }
+  /// Without a service manager's word that a member does not run, if others say why: its advice is to start it as it is.
+  func besidesCauses(_ others: [Finding]) -> [Finding] {
+    let causes: [Finding.Subject] = [.member(.lostData), .member(.paused), .host(.unmounted)]
+    return filter { finding in
+      let known = others.filter { $0.host == finding.host && causes.contains($0.subject) }.map(\.subject)
+      return switch finding.subject {
+      case .member(.notRunning): known.isEmpty
+      case .member(.refused): !known.contains(.host(.unmounted))
+      default: true
+      }
+    }
   }
 
   /// A service manager's findings on a host where a restore may be running: `apply` starts no member there until it

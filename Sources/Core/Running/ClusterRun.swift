@@ -233,8 +233,12 @@ public actor ClusterRun {
         plan = completed.plan(for: input)
       }
     }
+    StartedMembers(input: input, traits: request.traits).settle(&plan)
     StackedMembers(settings.spec.hosts + settings.otherHosts, survey.observed).protect(from: &plan)
     if let plane = survey.controlPlane { plan.include(plane) }
+    if !plan.isRefused {
+      plan.findings += await PeerPorts(assessment: assessment).closed(beforeStarting: plan.newMembers)
+    }
     let diagnoses = input.hosts.compactMap { host in host.service.diagnosis.map { (host.host.name, $0) } }
     plan.diagnoses = Dictionary(diagnoses) { first, _ in first }
     return plan

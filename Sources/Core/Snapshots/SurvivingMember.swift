@@ -96,10 +96,11 @@ private struct SurvivingMember {
     return said == "yes" ? nil : said
   }
 
-  /// Stops the copy and starts the member. Safe to repeat until it works.
+  /// Stops the copy and starts the member, unless it is paused or its host was reinstalled. Safe to repeat until it works.
   func end() async throws {
+    let start = input.observed.record(layout) == nil || input.pausedSince != nil ? [] : input.service.start
     _ = try await session.perform(
-      [holding, execute("end", [], seconds: 120)] + input.service.start.map { .execute($0) }
+      [holding, execute("end", [], seconds: 120)] + start.map { .execute($0) }
         + [.remove(layout.restoreScript)], timeoutSeconds: 300)
   }
 

@@ -6,6 +6,8 @@ public struct SurvivorData: Sendable, Codable, Hashable {
   public var committedIndex: UInt64?
   /// The cluster that the log belongs to; nil if it cannot be read.
   public var clusterID: EtcdID?
+  /// The member that the log belongs to; nil if it cannot be read.
+  var memberID: EtcdID?
   /// The size of the data in bytes.
   public var bytes: Int64
 
@@ -28,7 +30,8 @@ public struct SurvivorData: Sendable, Codable, Hashable {
       switch words.first {
       case "size"?: bytes = numbers.first.flatMap { Int64($0) }.map { $0 << 10 } ?? 0
       case "owner"?:
-        clusterID = ProtobufFields(record: numbers.compactMap { UInt8($0) })?.number(2).flatMap(EtcdID.init)
+        let owner = ProtobufFields(record: numbers.compactMap { UInt8($0) })
+        (memberID, clusterID) = (owner?.number(1).flatMap(EtcdID.init), owner?.number(2).flatMap(EtcdID.init))
       case "state"?: committedIndex = ProtobufFields(record: numbers.compactMap { UInt8($0) })?.number(3)
       default: break
       }

@@ -8,13 +8,19 @@ extension ClusterRun.SurveyResult {
   public func refusal(
     toRescue spec: ClusterSpec, from host: String, snapshot: (String) -> String?
   ) -> RunFailure? {
-    stacked(spec) ?? unreachable(host) ?? unfinished(spec, snapshot) ?? quorum(spec) ?? withoutData(spec, host)
+    stacked(spec) ?? unreachable(host) ?? unfinished(spec, snapshot) ?? quorum(spec) ?? unmounted(spec)
+      ?? withoutData(spec, host)
   }
 
   private func stacked(_ spec: ClusterSpec) -> RunFailure? {
-    StackedMembers(spec.hosts, observed).refusals.first.map {
-      RunFailure(host: $0.host, code: $0.code, what: $0.what, why: $0.why, fix: $0.fix)
-    }
+    StackedMembers(spec.hosts, observed).refusals.first.map { RunFailure($0) }
+  }
+
+  /// A disk that is not mounted may hold more than any other, and the restored data would end up below its mount point.
+  private func unmounted(_ spec: ClusterSpec) -> RunFailure? {
+    spec.hosts.lazy.compactMap { host in
+      observed[host.name].flatMap { DataMount(host: host, seen: $0).finding(serves: false) }
+    }.first.map { RunFailure($0) }
   }
 
   private func unreachable(_ host: String) -> RunFailure? {

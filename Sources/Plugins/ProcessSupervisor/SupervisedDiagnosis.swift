@@ -2,8 +2,8 @@ internal import QuorateContracts
 
 /// Finds out why a supervised member does not start, from its supervisor's state file and from its log.
 enum SupervisedDiagnosis {
-  /// The last lines of the log ($1). etcd's usage text alone has twenty.
-  private static let logText = "tail -n 300 -- \"$1\" 2>/dev/null; true"
+  /// The last lines of the log ($1). A crash prints the stack of every goroutine after its cause.
+  private static let logText = "tail -n 1000 -- \"$1\" 2>/dev/null; true"
 
   /// Looks in the state ($1) and the log ($2) for etcd's refusal of its flags ($3), and checks whether the processes
   /// of $4 and $5 are running: the supervisor that wrote the state may have been killed since. The supervisor waits 1,

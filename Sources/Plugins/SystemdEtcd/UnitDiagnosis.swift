@@ -4,7 +4,7 @@ internal import QuorateContracts
 enum UnitDiagnosis {
   /// Of the unit ($1), the last lines of its journal: etcd's, and what systemd says of it.
   private static let logText =
-    "journalctl -q --no-pager -o cat -n 300 -u \"$1\" --since=\"-${QUORATE_SECONDS:-300}s\" 2>/dev/null; true"
+    "journalctl -q --no-pager -o cat -n 1000 -u \"$1\" --since=\"-${QUORATE_SECONDS:-300}s\" 2>/dev/null; true"
 
   /// Says why the unit ($1) does not come up: it has failed or is stopped and nothing is to start it; or it waits to be
   /// started again after it ended three times, or once for its flags ($2). One that is being started has not failed, however

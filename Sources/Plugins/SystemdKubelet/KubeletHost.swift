@@ -72,7 +72,7 @@ struct KubeletHost {
       .file(path: swapFile, limit: 65_536), .folder(path: layout.manifestsFolder),
     ]
     probes.append(TCPSockets.probe)
-    probes += MemberPod(member).probes
+    probes += MemberPod(member).probes + DataDiskDropIn(layout: layout).probes
     for path in KubeletFiles.paths(layout) { probes.append(.file(path: path, limit: 65_536)) }
     if settings.kubelet == nil {
       probes.append(.command(id: ID.path, HostCommand(["sh", "-c", "command -v kubelet"], timeoutSeconds: 10)))

@@ -25,10 +25,10 @@ struct PodDiagnosis {
   /// else from the runtime ($1) itself. A pod without a container yet has none.
   private static let containerText =
     "d=$(ls -1dt /var/log/pods/*_etcd-*/ 2>/dev/null | head -n 1); if [ -n \"$d\" ]; then "
-    + "f=$(ls -1t \"$d\"etcd/*.log 2>/dev/null | head -n 1); [ -z \"$f\" ] || tail -n 300 -- \"$f\" | "
+    + "f=$(ls -1t \"$d\"etcd/*.log 2>/dev/null | head -n 1); [ -z \"$f\" ] || tail -n 1000 -- \"$f\" | "
     + "sed \"s/^[^ ]* std[a-z]* [FP] //\"; elif command -v crictl >/dev/null; then "
     + "i=$(crictl --runtime-endpoint \"$1\" ps -a --latest --name \"^etcd\\$\" -q 2>/dev/null | head -n 1); "
-    + "[ -z \"$i\" ] || crictl --runtime-endpoint \"$1\" logs --tail 300 \"$i\" 2>&1; fi; true"
+    + "[ -z \"$i\" ] || crictl --runtime-endpoint \"$1\" logs --tail 1000 \"$i\" 2>&1; fi; true"
 
   /// What the kubelet says about the pod, or about itself if it does not come up.
   private static let kubeletText =

@@ -50,7 +50,7 @@ public struct SystemdKubelet: ServiceManager {
     let files = KubeletFiles(
       settings: settings, kubelet: kubelet, version: version, endpoint: endpoint, driver: host.driver,
       layout: member.host.layout)
-    reply.files = files.files
+    reply.files = files.files + [DataDiskDropIn(layout: member.host.layout).file(answers)].compactMap(\.self)
     reply.activation = Self.activation(unit: unit, command: files.command)
     reply.needsActivation = Self.needsActivation(unit: unit, process: host.process, files: files)
     reply.watchPause = Self.watchPause

@@ -31,6 +31,24 @@ extension OnTheLab {
         try await Lab.hosts[1].shell("tr '\\0' ' ' < /proc/$(pidof etcd)/cmdline").contains("snapshot-count=10000"))
     }
 
+    @Test(.long) func `Without its data disk, a kubelet starts no member below the mount point`() async throws {
+      let someone = try await Lab.blank()
+      let target = Lab.hosts[2]
+      let mount = "mount --bind /srv/disk /var/lib/etcd"
+      try await target.shell("mkdir -p /srv/disk /var/lib/etcd; mount -t tmpfs -o mode=700 disk /srv/disk; \(mount)")
+      let founding = try await someone.quorate("apply", "--yes")
+      try #require(founding.status == 0, "\(founding.everything)")
+      try await target.shell(
+        "systemctl stop kubelet; kill -KILL $(pidof etcd); while pidof etcd; do sleep 0.1; done; umount /var/lib/etcd")
+      #expect(try await target.shell("systemctl start kubelet 2>/dev/null || echo refused") == "refused\n")
+      let refused = try await someone.quorate("apply", "--yes")
+      #expect(refused.status == 1, "\(refused.everything)")
+      #expect(refused.errorOutput.contains("is not mounted on /var/lib/etcd"), "\(refused.everything)")
+      #expect(try await target.shell("ls -A /var/lib/etcd; \(mount)").isEmpty)
+      let apply = try await someone.quorate("apply", "--yes")
+      #expect(apply.status == 0 && !apply.output.contains("remove the member"), "\(apply.everything)")
+    }
+
     @Test(.long) func `A comment in a manifest is removed without restarting its member`() async throws {
       let someone = try await Lab.founded(altering: true)
       let target = Lab.hosts[1]

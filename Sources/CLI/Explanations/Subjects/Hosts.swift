@@ -117,6 +117,11 @@ extension ExplanationSubject {
       too.
       fix: Move them out of the folder. If they are a control plane's pods, use another host.
 
+      host.peer-port
+      A host cannot connect to the peer port of another one, so their members cannot talk to each other.
+      fix: Allow that TCP port between all members, in both directions: in the security group, and in each host's
+      firewall.
+
       host.peer-source
       The host reaches other members from an address that is not its `address`. They refuse it, because that address
       is not on its certificate.
@@ -159,6 +164,10 @@ extension ExplanationSubject {
       host.unknown-user
       The host does not say which user is logged in.
       fix: Check there whose folder `/proc/self/fd` is.
+
+      host.unmounted
+      The member's record or `/etc/fstab` names a mount for etcd's data, and nothing is mounted there.
+      fix: Mount the disk, then run `quorate apply`. If the disk is gone for good, mount an empty one there first.
 
       hosts.same-machine
       Two hosts of the configuration are the same machine, or one is a clone of the other: they have the same machine

@@ -32,8 +32,9 @@ extension ExplanationSubject {
       command again.
 
       cluster.not-founded
-      There is no cluster yet.
-      fix: See with `quorate plan` what would be done, then run `quorate apply`.
+      The hosts have no cluster: it has not been created yet, or all its hosts were lost.
+      fix: If it existed before, restore its latest snapshot with `quorate restore FILE`. To create a new, empty
+      cluster, see with `quorate plan` what would be done, then run `quorate apply`.
 
       cluster.split
       The hosts' records name more than one cluster.
@@ -43,7 +44,8 @@ extension ExplanationSubject {
       data.foreign
       There is data of an etcd that Quorate has no record of, or that belongs to another cluster. Quorate never
       overwrites it.
-      fix: If nobody needs it, move it away. Otherwise, correct the host's address.
+      fix: If the hosts were reinstalled and it is this cluster's data, run `quorate restore --from-member`. Otherwise
+      check the host's address, and move the data away only if no etcd uses it.
 
       data.two-places
       Both the old and the new data folder of a member have data in them.
@@ -71,6 +73,10 @@ extension ExplanationSubject {
       The cluster needs this member now, so it was not touched.
       fix: See with `quorate health` what the other members lack. When they are healthy, run the same command again.
 
+      member.behind
+      The member runs, and lacks entries that the leader has. It serves when it has caught up.
+      fix: Wait, and do not restart it. If `quorate health` shows no progress, check the host's network and disk.
+
       member.client-port
       The member's client port changes, and clients that know the old one will no longer reach it.
       fix: Give the clients the new endpoints. `quorate export kubeadm` prints them for a kube-apiserver.
@@ -79,6 +85,14 @@ extension ExplanationSubject {
       The member's data folder is empty. Started like this, it would vote without knowing its earlier votes.
       fix: Do not start it by hand. Run `quorate apply`, which removes the member and adds it again with the data of
       the others.
+
+      member.data-unreadable
+      The user that Quorate logs in as has no access to the member's data folder.
+      fix: Give that user the folder and everything in it, then run `quorate apply`.
+
+      member.disk-stalled
+      The member runs, but its data disk does not complete writes.
+      fix: Check that disk on the host. The member catches up by itself once the disk works.
 
       member.failing
       The member is started again and again, and does not stay up.
@@ -102,9 +116,21 @@ extension ExplanationSubject {
       data.
       fix: Set `serviceManager` back to the one that runs it, with the manifest writer that belongs to it.
 
+      member.paused
+      The member was stopped with `quorate member pause`, for work on its host.
+      fix: When that work is done, run `quorate member resume NAME`.
+
       member.refused
       The member was not started because its data folder is empty. It would vote without knowing its earlier votes.
       fix: Run `quorate apply`, which removes the member and adds it again with the data of the others.
+
+      member.removed
+      The host's member was removed from the cluster, but this configuration still has the host.
+      fix: Use the current configuration. The error names the members that the cluster had after the removal.
+
+      member.suspended
+      A signal has stopped the member's process.
+      fix: Let it continue with `kill -CONT`. The error prints the command.
 
       member.unsupervised
       The member runs, but nothing would start it again if it ended.

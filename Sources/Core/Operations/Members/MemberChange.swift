@@ -8,12 +8,10 @@ struct MemberChange {
     plan.goal = goal
     guard input.membership == nil, !plan.isRefused else { return plan }
     plan.stages = []
-    var notFounded = input.notFounded
-    notFounded.fix = "run quorate apply, which creates it with all hosts in the configuration"
     let unseen = Finding(
       .error, code: "members.unknown", what: "no member returned the member list",
       why: "Quorate does not change a cluster that it cannot see", fix: "see `quorate health`")
-    plan.findings.append(input.isFounded ? unknown ?? unseen : notFounded)
+    plan.findings.append(input.isFounded ? unknown ?? unseen : input.notFounded)
     return plan
   }
 
@@ -23,6 +21,7 @@ struct MemberChange {
     traits.pointsControlPlane = true
     traits.changesMembers = true
     traits.needsCertificates = true
+    traits.sparesPausedMembers = true
     // A host that is to stay must be there all the same: its manifest gets the new list of members.
     traits.allowsUnreachableHosts = true
     return traits

@@ -35,6 +35,7 @@ struct MembershipStages {
       return !part.host.isHealthy && serves != true && !started.contains(part.host.host.name)
     }.map { part in
       let host = part.host.host.name
+      if let since = part.host.pausedSince { return .pauseInTheWay(host, since: since) }
       return Finding(
         .error, code: "members.voter-down", host: host,
         what: "\(host) is not serving, and etcd cannot add a member until it is",
@@ -127,17 +128,21 @@ struct MembershipStages {
     guard let departing = input.departing.first(where: { $0.host.name == name }) else {
       return HostSteps(host: name, steps: [remove])
     }
-    return HostSteps(
-      host: name,
-      steps: [remove] + departing.service.stop.map(Step.execute) + [.setAside(departing.host, at: input.now)])
+    return HostSteps(host: name, steps: [remove] + departure(of: departing))
+  }
+
+  /// Stops a member that was removed, records that, and sets its data aside.
+  private func departure(of departing: DepartingHost) -> [Step] {
+    let removal = RemovalRecord(of: departing.record, staying: input.spec.hosts, at: input.now)
+    return departing.service.stop.map(Step.execute) + [removal?.writing(on: departing.host)].compactMap(\.self)
+      + [.setAside(departing.host, at: input.now)]
   }
 
   /// Does the rest on a host whose member was removed by a run that ended before it stopped it: its etcd would be started
   /// again and again, and end each time.
   private func ending(_ host: HostSpec) -> HostSteps? {
     guard let departing = input.departing.first(where: { $0.host.name == host.name }) else { return nil }
-    return HostSteps(
-      host: host.name, steps: departing.service.stop.map(Step.execute) + [.setAside(departing.host, at: input.now)])
+    return HostSteps(host: host.name, steps: departure(of: departing))
   }
 
   /// Adds a host's member: first as a learner, then its files and its start, and a vote when it has caught up. If
@@ -177,4 +182,6 @@ struct MembershipStages {
 struct DepartingHost: Sendable {
   var host: HostSpec
   var service: ServiceReply
+  /// Its member's record; nil if it has none, or if its data disk is not mounted: nothing is written there then.
+  var record: MemberRecord?
 }

@@ -5,7 +5,7 @@ struct PauseMember: Operation {
 
   static let goal = Goal.named("pause-member")
   static let stages = [
-    StageKind(.named("pausing"), "Stop a member for work on its host", done: "stopped", writesFiles: false)
+    StageKind(.named("pausing"), "Stop a member for work on its host", done: "stopped")
   ]
 
   var traits: OperationTraits {
@@ -39,15 +39,19 @@ struct PauseMember: Operation {
         return own.isHealthy || !own.service.needsStart || own.observed.listeners.contains { ports.contains($0.port) }
       } ?? false
     var stages: [Stage] = []
-    if let own, runs, !findings.contains(where: { $0.severity == .error }) {
-      findings.append(verdict(cluster))
-      let facts = ClusterFacts(cluster.observation)
-      let leads = facts.member(on: host).map { facts.leaders(among: facts.voters).contains($0.id) } ?? false
-      let handingOn: [Step] = leads && !others(facts).isEmpty ? [.etcd(.moveLeader(to: nil))] : []
+    if let own, own.pausedSince == nil, !findings.contains(where: { $0.severity == .error }) {
+      // The record comes first, so that the member is never taken for one that has crashed.
+      var steps = [own.write(Array("\(cluster.now.text)\n".utf8), to: own.host.layout.pauseRecord, mode: 0o600)]
+      if runs {
+        findings.append(verdict(cluster))
+        let facts = ClusterFacts(cluster.observation)
+        let leads = facts.member(on: host).map { facts.leaders(among: facts.voters).contains($0.id) } ?? false
+        if leads, !others(facts).isEmpty { steps.insert(.etcd(.moveLeader(to: nil)), at: 0) }
+      }
       stages = [
         Stage(
-          id: .named("pausing"), after: [], rollout: .oneAtATime(gate: cluster.gate),
-          hosts: [HostSteps(host: host, steps: handingOn + own.service.stop.map(Step.execute))])
+          id: .named("pausing"), after: [], rollout: runs ? .oneAtATime(gate: cluster.gate) : .together,
+          hosts: [HostSteps(host: host, steps: steps + own.service.stop.map(Step.execute))])
       ]
     }
     var plan = cluster.plan(for: Self.goal, stages, findings: findings)

@@ -11,6 +11,7 @@ struct ResumeMember: Operation {
     traits.allowsUnreachableHosts = true
     traits.goesOnWithoutSilentHosts = true
     traits.goesHostByHost = true
+    traits.resuming = host
     return traits
   }
 
@@ -34,6 +35,11 @@ struct ResumeMember: Operation {
       var stage = Stage(id: .starting, after: [], rollout: .together, hosts: [part.startingAgain])
       stage.words.title = "Start the member again"
       stages = [stage]
+    } else if let own, !own.endingPause.isEmpty {
+      // Something else has started it since, such as a reboot.
+      stages = [
+        Stage(id: .starting, after: [], rollout: .together, hosts: [HostSteps(host: host, steps: own.endingPause)])
+      ]
     }
     var plan = cluster.plan(for: Self.goal, stages, findings: findings)
     // If it serves, there was nothing to do, whatever is wrong with the others.

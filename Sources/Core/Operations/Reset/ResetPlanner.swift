@@ -19,6 +19,8 @@ struct ResetPlanner {
     case .cluster(.leftBehind): return isWhole || isApart ? .irrelevant : .counts
     // It is the way out of that.
     case .cluster(.halfFounded) where isWhole: return .irrelevant
+    // The data would seem deleted, and still be on its disk.
+    case .host(.unmounted): guard request.deletesData else { return .irrelevant }
     // Data that an earlier reset set aside belongs to nothing now, and stays where it is.
     case .foreignData:
       if !request.deletesData, let target = targets.first(where: { $0.host.name == finding.host }),
@@ -140,7 +142,7 @@ struct ResetPlanner {
         : [
           Finding(
             .warning, code: "reset.keeps", what: "etcd's data and the CA stay: \(kept.joined(separator: "; "))",
-            why: "they cannot be recreated; Quorate keeps no record of that data, so no later run touches it",
+            why: "they cannot be recreated; no later run uses or overwrites that data unless you ask for it",
             fix: "--delete-data \(input.spec.name) deletes them as well")
         ]
     }
@@ -209,6 +211,10 @@ struct ResetPlanner {
     } else if input.identity.apart[host.host.name] != nil, host.observed.hasRemains(layout) {
       // The host is to join the others: data in place would forbid it.
       steps.append(.setAside(host.host, at: input.now))
+    } else if !data.isEmpty {
+      let staying = input.spec.hosts.filter { !names.contains($0.name) }
+      let removal = RemovalRecord(of: host.observed.record(layout), staying: staying, at: input.now)
+      steps += [removal?.writing(on: host.host)].compactMap(\.self)
     }
     let traces = host.service.traces
     if !traces.isEmpty {
@@ -239,7 +245,7 @@ struct ResetPlanner {
         layout.authorityCertificate, layout.authorityKey, layout.nextAuthorityKey, layout.nextAuthorityCertificate,
       ]
     }
-    paths += [layout.restoreScript, layout.restoreRecord]
+    paths += [layout.restoreScript, layout.restoreRecord, layout.pauseRecord]
     var seen: Set<String> = []
     return paths.filter { seen.insert($0).inserted }
   }
@@ -260,7 +266,7 @@ struct ResetPlanner {
   /// clients wrote.
   private func data(on host: HostInput) -> [String] {
     (host.observed.answers.folder(host.host.layout.dataFolder) ?? []).filter { name in
-      name == "member"
+      name == "member" || name == RemovalRecord.name
         || ["member.before-", "member.removed-", "member.undone-", "quorate-restore-", "quorate-swapped-"].contains {
           name.hasPrefix($0)
         }

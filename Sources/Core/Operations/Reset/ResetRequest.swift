@@ -33,6 +33,7 @@ extension ResetRequest: Operation {
   }
 
   func completed(by run: ClusterRun, _ cluster: inout PlanInput) async throws -> any Operation {
+    if deletesData { await cluster.recognizeOwnData(by: run.assessment) }
     let targets = cluster.hosts.filter { hosts?.contains($0.host.name) ?? true }
     cluster.installedFiles = try await InstallationRemoval.look(at: targets, run.assessment.sessions)
     return self

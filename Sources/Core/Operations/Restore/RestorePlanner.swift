@@ -68,7 +68,7 @@ struct RestorePlanner {
       add(.finishing) { input.restoreProgress(of: $0.host) == .done ? [] : recordOnly($0) + cleared($0, id) }
       return input.plan(for: RestoreRequest.goal, stages, findings: findings)
     }
-    stages += readying(down)
+    stages += down.readying
     add(.preparing) { preparing($0, id) }
     add(.stopping) { part in part.host.service.stop.map(Step.execute) }
     add(.restoring) { restoring($0, id) }
@@ -122,32 +122,6 @@ struct RestorePlanner {
       fix:
         "if they are gone for good, remove \(names) from the configuration (two members need `allowEvenMembers: "
         + "true`), restore, and add others afterwards: quorate member add NAME=ADDRESS")
-  }
-
-  /// What runs the members, certificates and folders, on hosts whose members are down and may have been reinstalled:
-  /// the cluster's own files come with the data. Meanwhile, no member may be started without its data.
-  private func readying(_ parts: [HostDifference]) -> [Stage] {
-    var stages: [Stage] = []
-    let service = parts.filter { !$0.service.isEmpty }
-    if !service.isEmpty {
-      stages.append(
-        Stage(
-          id: .service, after: [], rollout: .together,
-          hosts: service.map { HostSteps($0, $0.host.service.stop.map(Step.execute) + $0.service) }))
-    }
-    let files = parts.filter { !$0.orders.isEmpty }
-    if !files.isEmpty {
-      var stage = Stage(
-        id: .files, after: stages.map(\.id), rollout: .together, certificates: files.flatMap(\.orders),
-        hosts: files.map { part in
-          let layout = part.host.host.layout
-          let own = part.files.filter { !$0.writes(layout.memberRecord) && !$0.writes(layout.kubeadmConfiguration) }
-          return HostSteps(part, part.folders + own + part.leftovers)
-        })
-      stage.keeping = files.keeping
-      stages.append(stage)
-    }
-    return stages
   }
 
   /// The members that the restored cluster has.
@@ -287,6 +261,34 @@ struct RestorePlanner {
         fix:
           "set the snapshot's version (kubernetesVersion or etcd.version), and apply it when the restore is done")
     ]
+  }
+}
+
+extension [HostDifference] {
+  /// What runs the members, certificates and folders, on hosts whose members are down and may have been reinstalled:
+  /// the cluster's own files come with the data. Meanwhile, no member may be started without its data.
+  var readying: [Stage] {
+    var stages: [Stage] = []
+    let service = filter { !$0.service.isEmpty }
+    if !service.isEmpty {
+      stages.append(
+        Stage(
+          id: .service, after: [], rollout: .together,
+          hosts: service.map { HostSteps($0, $0.host.service.stop.map(Step.execute) + $0.service) }))
+    }
+    let files = filter { !$0.orders.isEmpty }
+    if !files.isEmpty {
+      var stage = Stage(
+        id: .files, after: stages.map(\.id), rollout: .together, certificates: files.flatMap(\.orders),
+        hosts: files.map { part in
+          let layout = part.host.host.layout
+          let own = part.files.filter { !$0.writes(layout.memberRecord) && !$0.writes(layout.kubeadmConfiguration) }
+          return HostSteps(part, part.folders + own + part.leftovers)
+        })
+      stage.keeping = files.keeping
+      stages.append(stage)
+    }
+    return stages
   }
 }
 

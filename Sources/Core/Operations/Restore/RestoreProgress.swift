@@ -31,7 +31,7 @@ extension HostInput {
       HostCommand(["sh", layout.restoreScript, verb, layout.dataFolder, id], timeoutSeconds: 300, summary: summary))
   }
 
-  /// Writes a file of the restore's own.
+  /// Writes a file of a verb's own.
   func write(_ content: [UInt8], to path: String, mode: UInt16) -> Step {
     .write(
       FileChange(
