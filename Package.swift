@@ -152,6 +152,8 @@ let package = Package(
     module(
       "Provisioning", needs: ["QuorateCore", "QuorateKubeadm", "QuoratePKI", "QuorateProcesses", "CCurl"],
       resources: [.embedInCode("Supplies/packages.sh")]),
+    // Snapshots on the operator's side: taking, checking, keeping, pruning, proving and comparing them.
+    module("Backups", needs: ["QuorateCore", "QuorateEtcd", "QuoratePKI", "QuorateProcesses", "FolderStore"]),
     module("Systemd", needs: ["QuorateContracts"]),
     module("Processes", needs: ["QuorateContracts", "CSpawn"], exclude: ["CSpawn"]),
     module("Reading", needs: ["QuorateContracts", "QuorateKubeadm", "CLibYAML"], exclude: ["CLibYAML"]),
@@ -204,7 +206,7 @@ let package = Package(
       dependencies: [
         "QuorateCore", "QuorateConfiguration", "QuorateBundle", "QuorateEtcd", "QuoratePKI", "QuorateProvisioning",
         "QuoratePluginHost", "QuoratePluginDirectory", "QuoratePluginTrial", "QuoratePluginTemplates",
-        "QuorateProcesses", "FolderStore", "CCommit", "CArguments",
+        "QuorateBackups", "QuorateProcesses", "CCommit", "CArguments",
         .product(name: "ArgumentParser", package: "swift-argument-parser"),
       ],
       path: "Sources/CLI", exclude: ["CCommit", "CArguments"], swiftSettings: settings),
@@ -316,10 +318,11 @@ let package = Package(
     tests(
       "CLI",
       needs: [
-        "quorate", "QuorateTesting", "SnapshotMaker",
+        "quorate", "QuorateBackups", "QuorateTesting", "SnapshotMaker",
         .product(name: "ArgumentParser", package: "swift-argument-parser"),
       ],
       resources: [.copy("Cases")]),
+    tests("Backups", needs: ["QuorateBackups", "QuorateCore", "QuorateEtcdAPI", "QuorateTesting", "SnapshotMaker"]),
     tests("Bundle", needs: ["QuorateBundle"]),
     tests("Provisioning", needs: ["QuorateProvisioning", "QuorateCore", "QuorateProcesses", "QuorateTesting"]),
     tests(

@@ -1,3 +1,4 @@
+internal import QuorateBackups
 import ArgumentParser
 internal import CArguments
 internal import CCommit

@@ -3,6 +3,7 @@ import Foundation
 import QuorateCore
 import Testing
 
+@testable import QuorateBackups
 @testable import quorate
 
 /// Backups are looked for in the store that keeps them.
@@ -40,10 +41,12 @@ import Testing
   private func text(
     _ arguments: [String], of clusterIDs: Set<String> = ["a1"], spec given: ClusterSpec? = nil
   ) async throws -> BackupText {
-    var watch = try BackupWatch(try BackupOptions.parse(arguments), spec: try given ?? spec(), loaded: nil)
+    let (options, spec) = (try BackupOptions.parse(arguments), try given ?? spec())
+    var watch = try BackupWatch(options.store, spec: spec, loaded: nil)
     // A busy machine reads slowly.
     watch.patience = 60
-    return await watch.text(await watch.look(), of: clusterIDs, isExpected: true)
+    return await watch.text(
+      await watch.look(), of: SnapshotSeries(clusterIDs: clusterIDs), limits: options.limits(spec), isExpected: true)
   }
 
   @Test func `The last backup in a folder is found, with its proof, whether the cluster answers or not`() async throws {
@@ -69,12 +72,12 @@ import Testing
   @Test func `Backups of another cluster with the same name do not hide the cluster's own`() async throws {
     try await withFolder { folder in
       let now = Instant(secondsSinceEpoch: Int64(Date().timeIntervalSince1970))
-      for index in 0..<20 {
+      for index in 0..<40 {
         let takenAt = now.advanced(bySeconds: Int64(index) * -3600 - 60)
-        let id = index == 19 ? "a1" : "b2"
+        let id = index == 39 ? "a1" : "b2"
         try write(SnapshotFile.name(of: "prod", at: takenAt), cluster: id, takenAt: takenAt, to: folder)
       }
-      #expect(try await text(["--store", folder.path]).line == "last backup 19 hours ago, never proven")
+      #expect(try await text(["--store", folder.path]).line == "last backup 39 hours ago, never proven")
     }
   }
 
@@ -106,10 +109,12 @@ import Testing
   }
 
   @Test func `A silent store is not waited for, and meets no limit`() async throws {
-    let watch = BackupWatch(
-      spec: try spec(), limits: BackupLimits(snapshotSeconds: 3600),
-      archive: .success(SnapshotArchive(SilentStore())), place: "s3://backups/prod", patience: 0.01)
-    let text = await watch.text(await watch.look(), of: ["a1"], isExpected: true)
+    var watch = BackupWatch(
+      of: try spec(), in: .success(SnapshotPlace(elsewhere: SilentStore(), address: "s3://backups/prod")))
+    watch.patience = 0.01
+    let text = await watch.text(
+      await watch.look(), of: SnapshotSeries(clusterIDs: ["a1"]), limits: BackupLimits(snapshotSeconds: 3600),
+      isExpected: true)
     #expect(text.line == "last backup unknown" && !text.isWithinLimits)
     #expect(text.findings.first?.why.hasPrefix("s3://backups/prod does not answer") == true)
   }

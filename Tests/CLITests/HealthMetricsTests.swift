@@ -81,6 +81,6 @@ import Testing
       }
       #expect(count > 0, "\(name)")
     }
-    #expect(known.count == 15)
+    #expect(known.count == 16)
   }
 }

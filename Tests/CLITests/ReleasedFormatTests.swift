@@ -1,5 +1,6 @@
 import Foundation
 import QuorateBundle
+import QuorateBackups
 import QuorateConfiguration
 import QuorateCore
 import QuoratePluginDirectory
@@ -59,7 +60,7 @@ import Testing
   }
 
   @Test func `A snapshot of format 1 is complete, and its record describes it`() async throws {
-    let checked = try await SnapshotChecking(path: Self.folder.appending(path: "snapshot.db").path, through: nil)
+    let checked = try await SnapshotInput(path: Self.folder.appending(path: "snapshot.db").path, through: nil)
       .check()
     #expect(checked.contents.revision == 5 && checked.contents.keys == 10)
     let record = try #require(checked.record)

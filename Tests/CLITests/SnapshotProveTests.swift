@@ -68,7 +68,7 @@ struct SnapshotProveTests {
   }
 
   @Test(arguments: [
-    ("quorate snapshot prove a.db --etcd nowhere/etcd", "nowhere/etcd is not a program"),
+    ("quorate snapshot prove a.db --etcd /nowhere/etcd", "/nowhere/etcd is not a program"),
     ("quorate snapshot prove a.db --etcd /bin/true", "/bin/true does not say which etcd it is"),
     ("quorate snapshot prove b.db", "cannot read "),
     ("gzip a.db; quorate snapshot prove a.db.gz", "cannot look inside a.db.gz"),

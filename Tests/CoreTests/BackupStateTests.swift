@@ -39,7 +39,7 @@ import Testing
   /// A snapshot and its record, as `quorate snapshot save` names them.
   private func snapshot(_ cluster: String = "prod", id: String = "a1", at time: String) -> [String: [UInt8]] {
     let name = "\(cluster)-\(time.filter { $0 != "-" && $0 != ":" }).db"
-    return [name: [1], name + ".json": record(cluster, id: id, at: time)]
+    return [name: Array("snapshot".utf8), name + ".json": record(cluster, id: id, at: time)]
   }
 
   private func moment(_ text: String) throws -> Instant { try #require(Instant(text)) }

@@ -32,7 +32,7 @@ import Testing
 
   static func request(_ objects: SelectedObjects, _ present: PresentKeys?) -> RestoreObjects {
     RestoreObjects(
-      clusterID: "1", members: [], prefix: "/registry", objects: objects.objects, leftOut: objects.leftOut,
+      origin: SnapshotOrigin(lineage: ["1"]), prefix: "/registry", objects: objects.objects, leftOut: objects.leftOut,
       present: present)
   }
 
@@ -106,18 +106,11 @@ import Testing
     #expect(!one.isRefused && Self.back(one).count == 3, "\(one.findings)")
   }
 
-  @Test func `A snapshot of another cluster is refused, and one of an unknown cluster gets a warning`() async throws {
-    let objects = try await Self.selected()
-    var request = Self.request(objects, PresentKeys(needed: Self.namespace))
-    request.clusterID = "7"
+  @Test func `Objects of another cluster are put back only if the user allows it`() async throws {
+    var request = Self.request(try await Self.selected(), PresentKeys(needed: Self.namespace))
+    request.origin.lineage = ["7"]
     #expect(Self.codes(request.plan(for: Self.input()), .error) == ["restore.other-cluster"])
-    // A restore gives a cluster another id.
-    var restored = Self.input()
-    restored.identity.formerClusters = [FormerCluster(clusterID: "7", restoredAt: "2026-11-29T06:54:32Z")]
-    #expect(!request.plan(for: restored).isRefused)
-    request.clusterID = nil
-    #expect(Self.codes(request.plan(for: Self.input()), .warning) == ["restore.unknown-origin"])
-    request.members = [SnapshotMember(id: ObservedClusters.id(2), name: "b", peerURLs: [])]
+    request.origin.allowsOtherCluster = true
     #expect(request.plan(for: Self.input()).findings.isEmpty)
   }
 

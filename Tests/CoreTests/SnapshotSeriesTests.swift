@@ -48,6 +48,15 @@ import Testing
     #expect(series.contains(fresh) && !series.contains(before))
   }
 
+  @Test func `After a restore by etcd 3.4 onto new hosts, the former members in a snapshot do not hide the cluster`()
+    throws
+  {
+    let restored = try record("b", day: 2, [7, 8, 9, 1, 2, 3])
+    #expect(SnapshotSeries(of: spec, among: [try record("a", day: 1, [7, 8, 9]), restored]).clusterIDs == ["b"])
+    // The cluster that it was copied from keeps its own.
+    #expect(SnapshotSeries(of: spec, among: [try record("c", day: 1, [1, 2, 3]), restored]).clusterIDs == ["c"])
+  }
+
   @Test func `A cluster is recognised by most of its members, and not at all if it now has other hosts`() throws {
     let replaced = try record("a", day: 1, [2, 3, 4])
     #expect(SnapshotSeries(of: spec, among: [replaced]).contains(replaced))

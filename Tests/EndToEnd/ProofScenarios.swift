@@ -1,4 +1,5 @@
 import Foundation
+import QuorateTesting
 import Testing
 
 /// Trial restores of a cluster's snapshots.
@@ -62,6 +63,55 @@ import Testing
       let folder = URL(filePath: file).deletingLastPathComponent().path
       let proofs = try FileManager.default.contentsOfDirectory(atPath: folder).filter { $0.contains(".proof-") }
       #expect(proofs.count == 1, "the second trial's proof takes the place of the first one's: \(proofs)")
+    }
+  }
+
+  private static let newer = ProcessInfo.processInfo.environment["QUORATE_NEWER_ETCD"]
+
+  @Test(.enabled(if: newer != nil, "QUORATE_NEWER_ETCD names no folder"))
+  func `Whole snapshots of etcd 3.5 are proven, with the etcd that --install brings`() async throws {
+    let newer = try #require(Self.newer)
+    try await Laptop.scenario(members: 1) { laptop in
+      let someone = laptop.someone
+      let said = try await someone.run(newer + "/etcd", "--version").output
+      let version = String(try #require(said.firstMatch(of: /etcd Version: (\S+)/)).output.1)
+      let port = LoopbackPorts.free(1)[0]
+      let file = try someone.read("cluster.yaml")
+      try someone.write(file + "  etcd: {version: \(version)}\n", to: "cluster.yaml")
+      let applied = try await someone.start(["apply", "--yes"], programs: newer).ended()
+      try #require(applied.status == 0, "\(applied.everything)")
+      // Compaction keeps this deletion, and etcd's hash leaves it out.
+      for words in [["put", "a", "1"], ["del", "a"], ["compact", "--physical", "3"]] {
+        try #require(try await laptop.etcdctl(0, words).status == 0)
+      }
+      try #require(try await someone.quorate("snapshot", "save", "deleted.db").status == 0)
+      // In its first second, a cluster calls itself 3.0.
+      let prepared = try await someone.run(
+        "sh", "-ec",
+        #"""
+        head -c -32 deleted.db | sed 's/clusterVersion3\.5\.0/clusterVersion3.0.0/g' >young.db
+        sha256sum young.db | cut -c -64 | tr a-f A-F | basenc -d --base16 >sum; cat sum >>young.db
+        name=etcd-v$1-linux-$(dpkg --print-architecture) release=mirror/github.com/etcd-io/etcd/releases/download/v$1
+        mkdir -p "$release"; ln -s "$0" "$name"; tar -ch "$name" | gzip -1 >"$release/$name.tar.gz"
+        cd "$release"; sha256sum "$name.tar.gz" >SHA256SUMS
+        """#, newer, version)
+      try #require(prepared.status == 0, "\(prepared.everything)")
+      try #require(try await someone.quorate("snapshot", "status", "young.db").output.contains("etcd 3.0.0"))
+      let young = try await someone.quorate("snapshot", "prove", "young.db", "--etcd", newer + "/etcd")
+      #expect(young.status == 0, "\(young.everything)")
+
+      let lacking = try await someone.quorate("snapshot", "prove", "deleted.db")
+      #expect(lacking.status == 1 && lacking.errorOutput.contains("add --install"), "\(lacking.everything)")
+      let mirror = try Program(
+        ["python3", "-u", "-m", "http.server", "\(port)", "--bind", "127.0.0.1", "--directory", "mirror"],
+        in: someone.folder,
+        environment: ["PATH": "/usr/local/bin:/usr/bin:/bin"])
+      defer { mirror.signal(SIGKILL) }
+      try #require(await mirror.wrote("Serving HTTP"))
+      try someone.write(file + "  install: {from: upstream, mirror: 'http://127.0.0.1:\(port)'}\n", to: "cluster.yaml")
+      let proven = try await someone.quorate("snapshot", "prove", "deleted.db", "--install")
+      #expect(proven.status == 0 && proven.output.contains("an etcd \(version) of its own"), "\(proven.everything)")
+      #expect(try left(by: someone) == [])
     }
   }
 

@@ -37,7 +37,7 @@ struct StoreScenarios {
       try #require(cutting.status == 0, "\(cutting.everything)")
       let refused = try await someone.quorate("restore", "s3://backups/prod/cut.db", "--cluster", "laptop")
       #expect(refused.status == 1 && refused.errorOutput.contains("it is cut off"), "\(refused.everything)")
-      #expect(refused.errorOutput.contains("nothing was changed on any host"))
+      #expect(refused.errorOutput.contains("this run changed nothing on any host"))
 
       try #require(try await laptop.etcdctl(0, ["put", "late", "lost"]).status == 0)
       for member in 0..<3 {

@@ -1,3 +1,4 @@
+internal import QuorateBackups
 internal import ArgumentParser
 internal import QuorateCore
 
@@ -22,7 +23,7 @@ struct HealthCommand: AsyncParsableCommand {
     let (spec, loaded) = try configuration.load(console)
     let driver = try RunDriver(spec: spec, loaded: loaded, console: console, connection: connection)
     do {
-      let watch = try BackupWatch(backupOptions, spec: spec, loaded: loaded)
+      let watch = try BackupWatch(backupOptions.store, spec: spec, loaded: loaded)
       async let looked = watch.look()
       let (survey, look, found, plane) = try await driver.withConnections {
         let survey = try await driver.survey(locking: false, comparingHashes: true)
@@ -34,7 +35,8 @@ struct HealthCommand: AsyncParsableCommand {
       }
       let health = look.health
       let backups = await watch.text(
-        looked, of: survey.clusterIDs(spec), isExpected: survey.notFounded(spec) == nil)
+        looked, of: SnapshotSeries(of: spec, in: survey), limits: backupOptions.limits(spec),
+        isExpected: survey.notFounded(spec) == nil)
       driver.tell(survey.failures, now: "nothing was changed on any host")
       for member in look.observation.members {
         if console.format == .json {

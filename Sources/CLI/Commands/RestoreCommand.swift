@@ -1,3 +1,4 @@
+internal import QuorateBackups
 internal import ArgumentParser
 internal import QuorateConfiguration
 internal import QuorateCore
@@ -57,6 +58,12 @@ struct RestoreCommand: AsyncParsableCommand {
   )
   var fromMember: String?
 
+  @Flag(name: .long, help: "Restore the snapshot although it is of another cluster.")
+  var allowOtherCluster = false
+
+  @Flag(name: .long, help: "Restore a whole snapshot although its record (FILE.json) describes something else.")
+  var ignoreRecord = false
+
   @Flag(name: .long, help: "Undo a restore that was interrupted.")
   var undo = false
 
@@ -94,6 +101,9 @@ struct RestoreCommand: AsyncParsableCommand {
     }
     if !undo, file == nil, fromMember == nil {
       throw ValidationError("Name a snapshot, or give --from-member or --undo.")
+    }
+    if allowOtherCluster || ignoreRecord, file == nil {
+      throw ValidationError("--allow-other-cluster and --ignore-record are about a snapshot: name it too.")
     }
     if let bumpRevision, bumpRevision < 0 { throw ValidationError("--bump-revision takes 0 or more.") }
     if installation.install || installation.bundle != nil, undo || selection != nil {
@@ -148,24 +158,10 @@ struct RestoreCommand: AsyncParsableCommand {
     }
     if let named = file {
       do throws(RunFailure) {
-        let file = fromMember == nil ? try await fetched(named, spec, loaded, console) : named
-        var words: [String]?
-        if let through { words = try CommandWords.split(through, option: "--through") }
-        let checking = SnapshotChecking(path: file, through: words)
-        let checked = try await checking.check()
-        console.progress(
-          "\(console.styled("==>", .bold)) Snapshot \(file): revision \(checked.contents.revision), hash "
-            + "\(checked.contents.hashText), complete")
-        if let record = checked.record, record.cluster != spec.name { throw otherCluster(file, record, spec) }
-        var restore = RestoreRequest(
-          file: file, snapshot: checked.snapshot, contents: checked.contents,
-          bumpRevision: bumpRevision.flatMap { $0 > 0 ? $0 : nil })
-        restore.raisesRevision = bumpRevision == nil
-        restore.restartsControlPlane = true
-        request = .restore(restore)
-        source = checking.source
+        let snapshot = try await checked(named, spec, loaded, console)
+        (request, source) = (snapshot.request(bumpRevision: bumpRevision), snapshot.input.source)
       } catch {
-        ProblemReport(console: console).report(error, now: "nothing was changed on any host")
+        ProblemReport(console: console).report(error, now: "this run changed nothing on any host")
         throw ExitStatus(of: [error.code]).code
       }
     }
@@ -183,15 +179,9 @@ struct RestoreCommand: AsyncParsableCommand {
     let request: PlanRequest
     let objects: SelectedObjects
     do throws(RunFailure) {
-      let path = try await fetched(file, spec, loaded, console)
-      var words: [String]?
-      if let through { words = try CommandWords.split(through, option: "--through") }
-      let found = try await SnapshotObjects(path: path, through: words).select(selection)
-      let (contents, record) = (found.checked.contents, found.checked.record)
-      if let record, record.cluster != spec.name { throw otherCluster(path, record, spec) }
-      console.progress("\(console.styled("==>", .bold)) Snapshot \(path): revision \(contents.revision), complete")
-      request = .restoreObjects(found.objects, selection, from: contents, record)
-      objects = found.objects
+      let snapshot = try await checked(file, spec, loaded, console)
+      objects = try await snapshot.select(selection)
+      request = .restoreObjects(objects, selection, from: snapshot.origin)
     } catch {
       ProblemReport(console: console).report(error, now: "nothing was changed on any host")
       throw ExitStatus(of: [error.code]).code
@@ -201,15 +191,18 @@ struct RestoreCommand: AsyncParsableCommand {
       objects: objects, next: "look at the objects with kubectl")
   }
 
-  /// The path of a snapshot on this machine. One in a store is brought here, and stays: only with it can a restore that was
-  /// interrupted be finished.
-  private func fetched(
+  /// The snapshot on this machine, once it is found whole.
+  private func checked(
     _ name: String, _ spec: ClusterSpec, _ loaded: LoadedConfiguration, _ console: Console
-  ) async throws(RunFailure) -> String {
-    let found = try StoredSnapshot.find(name, in: storing.store) { (spec: spec, loaded: loaded) }
-    guard let stored = found.stored else { return found.path ?? name }
-    console.progress("\(console.styled("==>", .bold)) Fetch \(name)")
-    return try await stored.archive.fetch(stored.name, into: try SnapshotFolder.standard(cluster: spec.name))
+  ) async throws(RunFailure) -> SnapshotToRestore {
+    let snapshot = try await SnapshotToRestore(
+      try SnapshotInput.find(name, in: storing.store, through: through) { (spec: spec, loaded: loaded) }, into: spec,
+      allowing: .init(otherCluster: allowOtherCluster, ignoringRecord: ignoreRecord),
+      folder: { () throws(RunFailure) in try SnapshotPlace.ownFolder(of: spec.name) }, report: console.backupReport)
+    let contents = snapshot.checked.contents
+    console.backupReport(
+      .step("Snapshot \(snapshot.input.path): revision \(contents.revision), hash \(contents.hashText), complete"))
+    return snapshot
   }
 
   /// What is left to do: Kubernetes keeps what it read from the cluster before (kubernetes/kubernetes#107457).
@@ -218,12 +211,5 @@ struct RestoreCommand: AsyncParsableCommand {
     guard spec.apiserverClient != .none else { return status }
     let parts = (spec.controlPlane.isEmpty ? "the control plane, then " : "") + "kubelets and kube-proxy"
     return "restart \(parts), if Kubernetes uses this cluster; then \(status)"
-  }
-
-  private func otherCluster(_ file: String, _ record: SnapshotRecord, _ spec: ClusterSpec) -> RunFailure {
-    RunFailure(
-      code: "restore.other-cluster", what: "the snapshot is of the cluster \(record.cluster), not of \(spec.name)",
-      why: "\(SnapshotRecord.path(of: file)) says so",
-      fix: "name another snapshot; to restore \(spec.name) from it anyway, copy it without its record")
   }
 }

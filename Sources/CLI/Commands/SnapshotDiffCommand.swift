@@ -1,3 +1,4 @@
+internal import QuorateBackups
 internal import ArgumentParser
 internal import QuorateConfiguration
 internal import QuorateCore
@@ -54,8 +55,7 @@ struct SnapshotDiffCommand: AsyncParsableCommand {
     let title = after ?? "the cluster"
     var copies = TemporarySnapshots()
     do {
-      var words: [String]?
-      if let through { words = try CommandWords.split(through, option: "--through") }
+      let words = try CommandWords.through(through)
       let isStored = [before, after ?? ""].contains { SnapshotPlace.parts(of: $0) != nil }
       let known = named ?? (isStored ? configuration.readDefault() : nil)
       let earlier = try await copies.path(of: before, configuration: known)

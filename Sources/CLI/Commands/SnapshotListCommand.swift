@@ -1,3 +1,4 @@
+internal import QuorateBackups
 internal import ArgumentParser
 internal import QuorateCore
 
@@ -6,8 +7,8 @@ struct SnapshotListCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "list", abstract: "Lists the snapshots of the cluster, the latest first; reaches no host.",
     discussion: """
-      Only their records are read (FILE.json), not the snapshots. `quorate snapshot status` and `quorate restore` take each as it \
-      is named here.
+      Each is good (proven), unproven, refuted, damaged, doubtful, or of another cluster. Only records (FILE.json), sizes \
+      and proofs are read, not the snapshots. `quorate snapshot status` and `quorate restore` take each as it is named here.
       """)
 
   @OptionGroup var configuration: ConfigurationOptions
@@ -20,15 +21,9 @@ struct SnapshotListCommand: AsyncParsableCommand {
     let (spec, loaded) = try configuration.load(console)
     do throws(RunFailure) {
       let place = try SnapshotPlace(storing.store, spec: spec, loaded: loaded)
-      let found = try await place.archive.contents(of: spec.name).entries.filter { $0.file != nil }
-      for entry in found {
-        let (path, record) = (entry.file?.address ?? "", entry.record)
-        console.result(
-          console.format == .json
-            ? JSONLine("snapshot", [("file", .string(path))] + SnapshotText.fields(record)).text
-            : "  \(path)  \(record.takenAt), revision \(record.contents.revision), \(Int(record.storedBytes).sizeText)")
-      }
-      if found.isEmpty { console.progress("No snapshot of \(spec.name) is in \(place.folder ?? "the store").") }
+      let found = try await place.snapshots(of: spec)
+      for snapshot in found { SnapshotText(console: console).show(snapshot) }
+      if found.isEmpty { console.progress("No snapshot of \(spec.name) is in \(place.address).") }
     } catch {
       ProblemReport(console: console).report(error, now: "no snapshot was looked at")
       throw ExitStatus(of: [error.code]).code

@@ -1,3 +1,4 @@
+internal import QuorateBackups
 internal import ArgumentParser
 internal import QuorateCore
 
@@ -15,6 +16,9 @@ struct SnapshotPruneCommand: AsyncParsableCommand {
       A snapshot stays if one of the --keep options keeps it. --keep-daily 7 keeps the last one of each of the latest 7 \
       days that have any; days, weeks and months are those of UTC. The latest snapshot always stays, and so do the last \
       one that `quorate snapshot prove` has proven and those that a store has locked.
+
+      A snapshot that is refuted, damaged or doubtful fills no place. Before anything is removed, the latest snapshot is \
+      read and compared with its checksum.
       """)
 
   @Argument(help: "The folder. The default is the cluster's own.")
@@ -49,8 +53,8 @@ struct SnapshotPruneCommand: AsyncParsableCommand {
         if let folder { SnapshotPlace(folder: folder) } else {
           try SnapshotPlace(storing.store, spec: spec, loaded: loaded)
         }
-      let pruning = SnapshotPruning(spec: spec, place: place, rule: retention.rule, console: console)
-      if dryRun { try await pruning.show() } else { try await pruning.carryOut(isConfirmed: yes, now: &now) }
+      let dialogue = PruningDialogue(of: spec, in: place, by: retention.rule, console: console)
+      if dryRun { try await dialogue.show() } else { try await dialogue.carryOut(isConfirmed: yes, now: &now) }
     } catch {
       ProblemReport(console: console).report(error, now: now)
       throw ExitStatus(of: [error.code]).code

@@ -1,5 +1,5 @@
+internal import QuorateBackups
 internal import ArgumentParser
-internal import Glibc
 internal import QuorateConfiguration
 internal import QuorateCore
 
@@ -21,8 +21,8 @@ struct SnapshotSaveCommand: AsyncParsableCommand {
         quorate snapshot save --through 'age -r age1...' backup.db.age
         quorate snapshot save --through 'gpg --encrypt --recipient backup@example.org' backup.db.gpg
 
-      With --store s3://BUCKET/FOLDER, or a store in the configuration, it is sent there when it is whole, and leaves \
-      this machine then.
+      With --store s3://BUCKET/FOLDER, or a store in the configuration, it is sent there when it is whole, and read \
+      back. Only then it leaves this machine. One that the store did not take is sent by the next save.
 
       With one of the --keep options, older snapshots of the cluster are removed afterwards from where this one is, as \
       `quorate snapshot prune` does it.
@@ -64,30 +64,25 @@ struct SnapshotSaveCommand: AsyncParsableCommand {
     let driver = try RunDriver(spec: spec, loaded: loaded, console: console, connection: connection)
     var now = "no snapshot was taken"
     do {
-      let words = try through.map { try CommandWords.split($0, option: "--through") }
+      let words = try CommandWords.through(through)
       try check(spec)
       // Nobody could agree at the end.
-      if retention.isGiven, !yes, !Confirmation.isPossible { throw SnapshotPruning.notConfirmed }
+      if retention.isGiven, !yes, !Confirmation.isPossible { throw PruningDialogue.notConfirmed }
       let store = try store(spec, loaded)
-      let path = try SnapshotFolder.path(
-        destination ?? folder(of: store), cluster: spec.name, at: startedAt, suffix: words?.first)
-      let saving = SnapshotSaving(driver: driver, path: path, through: words, from: from)
-      let record = try await driver.withConnections { try await saving.save() }
-      let text = SnapshotText(console: console)
-      if !record.isCurrent { text.warnBehind(record) }
-      var address = path
+      let saving = try SnapshotSaving(driver, to: try destination ?? folder(of: store, spec), through: words)
+      var saved = try await driver.save(by: saving, from: from)
       if let store, store.folder == nil {
-        now = "the snapshot was taken, and is on this machine: \(path)"
-        console.progress("\(console.styled("==>", .bold)) Send \(Int(record.storedBytes).sizeText) to the store")
-        address = try await send(path, record, to: store.archive).address
-        for file in [path, SnapshotRecord.path(of: path)] { unlink(file) }
+        now = "the snapshot was taken, and is on this machine: \(saved.address)"
+        let sending = SnapshotSending(to: store, report: console.backupReport)
+        saved = try await Interruption.cancelling { [saved] () async throws(RunFailure) in try await sending.send(saved)
+        }
       }
-      text.show(record, path: address)
+      let text = SnapshotText(console: console)
+      text.show(saved.record, path: saved.address)
       if retention.isGiven {
         now = "the snapshot was taken, and no older one was removed"
-        let folder = path.lastIndex(of: "/").map { $0 == path.startIndex ? "/" : String(path[..<$0]) }
-        let place = store ?? SnapshotPlace(folder: folder ?? ".")
-        try await SnapshotPruning(spec: spec, place: place, rule: retention.rule, console: console)
+        let place = store ?? SnapshotPlace(folder: SnapshotFolder.parts(of: saved.address).folder)
+        try await PruningDialogue(of: spec, in: place, by: retention.rule, after: saved, console: console)
           .carryOut(isConfirmed: yes, now: &now)
       }
       text.finish(seconds: Environment.now() - startedAt)
@@ -97,30 +92,15 @@ struct SnapshotSaveCommand: AsyncParsableCommand {
     } catch { throw console.end(driver.fail(error, now: now)) }
   }
 
-  /// Sends a snapshot to a store. The first Ctrl-C has the store forget what it got so far, the second one ends the program.
-  private func send(
-    _ path: String, _ record: SnapshotRecord, to archive: SnapshotArchive
-  ) async throws -> StoredFile {
-    let interruption = Interruption(stop: StopSignal(), report: {})
-    defer { interruption.end() }
-    let sending = Task { try await archive.keep(path, record) }
-    interruption.cancelsAtOnce {
-      sending.cancel()
-      for number in [SIGINT, SIGTERM, SIGHUP] { signal(number, SIG_DFL) }
-    }
-    return try await sending.value
-  }
-
   /// The store that is named here or in the configuration; nil: none is, or the user wants a file.
   private func store(_ spec: ClusterSpec, _ loaded: LoadedConfiguration) throws(RunFailure) -> SnapshotPlace? {
     guard destination == nil, storing.store != nil || spec.snapshotStore != nil else { return nil }
     return try SnapshotPlace(storing.store, spec: spec, loaded: loaded)
   }
 
-  /// The folder of a store on this machine, which is made if it is missing; nil: the snapshot first goes to the
-  /// cluster's own folder.
-  private func folder(of store: SnapshotPlace?) -> String? {
-    guard let folder = store?.folder else { return nil }
+  /// The folder of a store on this machine, or else the cluster's own. It is made if it is missing.
+  private func folder(of store: SnapshotPlace?, _ spec: ClusterSpec) throws(RunFailure) -> String {
+    let folder = if let folder = store?.folder { folder } else { try SnapshotPlace.ownFolder(of: spec.name) }
     SnapshotFile.makeFolders(ConfigurationOptions.absolute(folder))
     return folder.hasSuffix("/") ? folder : folder + "/"
   }

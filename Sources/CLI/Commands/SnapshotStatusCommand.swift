@@ -1,3 +1,4 @@
+internal import QuorateBackups
 internal import ArgumentParser
 internal import QuorateConfiguration
 internal import QuorateCore
@@ -8,8 +9,8 @@ struct SnapshotStatusCommand: AsyncParsableCommand {
     commandName: "status", abstract: "Checks a snapshot and says what it contains; reaches no host.",
     discussion: """
       The whole file is read and compared with the checksum at its end, and with its record, FILE.json, if there is \
-      one. Hash, revision, keys and size are those that `etcdctl snapshot status` prints. Exits with 1 if it cannot be \
-      restored.
+      one. Hash, revision and size are those that `etcdutl snapshot status` prints. `keys` are those that a client finds; \
+      `entries` also counts their history and etcd's own data. Exits with 1 if it cannot be restored.
 
         quorate snapshot status backup.db
         quorate snapshot status --through 'age -d -i key.txt' backup.db.age
@@ -33,26 +34,29 @@ struct SnapshotStatusCommand: AsyncParsableCommand {
     console.begin("snapshot status")
     let named = try configuration.loadIfNamed(console)
     do throws(RunFailure) {
-      var words: [String]?
-      if let through { words = try CommandWords.split(through, option: "--through") }
-      let found = try StoredSnapshot.find(file, in: storing.store) { named ?? configuration.readDefault() }
-      let checked = try await SnapshotChecking(path: found.path ?? file, through: words, stored: found.stored).check()
+      let input = try SnapshotInput.find(file, in: storing.store, through: through) {
+        named ?? configuration.readDefault()
+      }
+      let checked = try await input.check()
+      let liveKeys = try await input.liveKeys(of: checked)
       guard console.format == .text else {
         let fields = checked.record.map(SnapshotText.fields)
         console.result(
           JSONLine(
             "snapshot",
             [("file", .string(file)), ("whole", .boolean(true))]
-              + (fields ?? SnapshotText.fields(checked.contents, checked.snapshot))
+              + (fields ?? SnapshotText.fields(checked.contents, checked.snapshot)) + [
+                ("liveKeys", .integer(Int(liveKeys)))
+              ]
           ).text)
         return
       }
-      SnapshotText(console: console).show(checked.contents, checked.snapshot)
+      SnapshotText(console: console).show(checked.contents, checked.snapshot, liveKeys: liveKeys)
       let version = checked.contents.clusterVersion.map { "etcd \($0)" } ?? "an unknown version"
       console.result("  cluster   \(version), members \(checked.contents.members.map(\.name).joined(separator: ", "))")
       if let record = checked.record {
         console.result("  taken     \(record.takenAt) from \(record.member) of \(record.cluster) (\(record.clusterID))")
-        if !record.isCurrent { SnapshotText(console: console).warnBehind(record) }
+        if let behind = record.behindFinding { ProblemReport(console: console).report(behind) }
       }
     } catch {
       ProblemReport(console: console).report(error, now: "\(file) cannot be restored as it is")

@@ -1,3 +1,4 @@
+internal import QuorateBackups
 internal import ArgumentParser
 internal import QuorateCore
 
@@ -46,6 +47,7 @@ struct SnapshotTimerCommand: AsyncParsableCommand {
     name: .long, help: ArgumentHelp("With --prove: as for `quorate snapshot prove`; a full path.", valueName: "path"))
   var etcd: String?
 
+  @OptionGroup var release: EtcdReleaseOptions
   @OptionGroup var timer: TimerOptions
   @OptionGroup var storing: StoreOptions
 
@@ -53,6 +55,7 @@ struct SnapshotTimerCommand: AsyncParsableCommand {
     if folder != nil, storing.store != nil { throw ValidationError("Give --folder or --store, but not both.") }
     if prove, retention.isGiven { throw ValidationError("--prove removes no snapshot: leave out the --keep options.") }
     if etcd != nil, !prove { throw ValidationError("--etcd is for --prove: taking a snapshot needs no etcd here.") }
+    if !release.words.isEmpty, !prove { throw ValidationError("--install and --bundle are for --prove.") }
     if let etcd, !etcd.hasPrefix("/") {
       throw ValidationError("--etcd takes a full path: a timer does not start in your current folder.")
     }
@@ -81,7 +84,7 @@ struct SnapshotTimerCommand: AsyncParsableCommand {
   private func proving() throws(RunFailure) -> [String] {
     let folder = try checkedFolder().map { ["--store", $0] } ?? []
     return ["snapshot", "prove"] + configuration.words + store + folder + throughWords
-      + (etcd.map { ["--etcd", $0] } ?? [])
+      + (etcd.map { ["--etcd", $0] } ?? []) + release.words
   }
 
   private func prover(_ spec: ClusterSpec, at calendar: String) throws(RunFailure) -> OperatorTimer {
@@ -100,7 +103,7 @@ struct SnapshotTimerCommand: AsyncParsableCommand {
 
   /// The folder that is named here, after the options were checked.
   private func checkedFolder() throws(RunFailure) -> String? {
-    if let through { _ = try CommandWords.split(through, option: "--through") }
+    _ = try CommandWords.through(through)
     if let folder, !folder.hasPrefix("/") {
       throw RunFailure(
         code: "usage.folder", what: "--folder is not a full path", why: "a timer does not start in your current folder",
@@ -121,7 +124,7 @@ struct SnapshotTimerCommand: AsyncParsableCommand {
     // What a store did not take stays on this machine, and must not fill its disk.
     let named = storing.store.map { SnapshotPlace.parts(of: $0) != nil }
     let isElsewhere = folder == nil && (named ?? spec.snapshotStore.map { $0.plugin != "folder" } ?? false)
-    if isElsewhere { commands.insert(prune + [try SnapshotFolder.standard(cluster: spec.name)], at: 0) }
+    if isElsewhere { commands.insert(prune + [try SnapshotPlace.ownFolder(of: spec.name)], at: 0) }
     return try OperatorTimer(
       name: "quorate-snapshot-\(spec.name)", about: "Snapshot of the etcd cluster \(spec.name)", calendar: calendar,
       commands: commands, mayFail: isElsewhere ? 1 : 0)

@@ -1,3 +1,4 @@
+internal import QuorateBackups
 internal import ArgumentParser
 internal import QuorateCore
 internal import QuoratePKI
@@ -23,7 +24,7 @@ struct StatusCommand: AsyncParsableCommand {
     let (spec, loaded) = try configuration.load(console)
     let driver = try RunDriver(spec: spec, loaded: loaded, console: console, connection: connection)
     do {
-      let watch = try BackupWatch(backupOptions, spec: spec, loaded: loaded)
+      let watch = try BackupWatch(backupOptions.store, spec: spec, loaded: loaded)
       async let looked = watch.look()
       let (survey, look, found, plane) = try await driver.withConnections {
         let survey = try await driver.survey(locking: false)
@@ -35,7 +36,8 @@ struct StatusCommand: AsyncParsableCommand {
       driver.tell(survey.failures, now: "nothing was changed on any host")
       let (observation, health) = (look.observation, look.health)
       let backups = await watch.text(
-        looked, of: survey.clusterIDs(spec), isExpected: survey.notFounded(spec) == nil)
+        looked, of: SnapshotSeries(of: spec, in: survey), limits: backupOptions.limits(spec),
+        isExpected: survey.notFounded(spec) == nil)
       if console.format == .text {
         console.result(
           console.styled(spec.name, .bold) + "  cluster \(health.clusterIDs.first.map { "\($0)" } ?? "unknown")")

@@ -13,6 +13,11 @@ struct InstallationOptions: ParsableArguments {
   ///
   /// - Parameter configured: The one that the configuration names.
   func source(besides configured: InstallationSpec?) -> InstallationSpec? {
+    Self.source(install: install, bundle: bundle, besides: configured)
+  }
+
+  /// Likewise, from their values.
+  static func source(install: Bool, bundle: String?, besides configured: InstallationSpec?) -> InstallationSpec? {
     if let bundle {
       return InstallationSpec(source: .bundle, bundleFile: ConfigurationOptions.absolute(bundle))
     }

@@ -35,7 +35,7 @@ struct BackupText: Sendable {
           ("provenAt", .optional(state.lastProof?.triedAt.text)),
           ("restoreSeconds", (state.lastProof?.seconds).map { .number($0) } ?? .null),
           ("trialFailure", .optional(state.lastTrial?.failure)), ("fault", .optional(state.fault?.why)),
-          ("withinLimits", .boolean(isWithinLimits)),
+          ("unusable", .strings(state.unusable.map(\.address))), ("withinLimits", .boolean(isWithinLimits)),
         ]
       ).text)
   }
@@ -43,7 +43,7 @@ struct BackupText: Sendable {
   /// `last backup 40 minutes ago, proven last night, a restore takes 42 s`
   var line: String {
     if state.fault != nil { return "last backup unknown" }
-    guard let last = state.last else { return "no backup in \(place)" }
+    guard let last = state.last else { return "no \(state.unusable.isEmpty ? "" : "usable ")backup in \(place)" }
     return "last backup \(ago(last.takenAt)), \(proof)"
   }
 
@@ -54,7 +54,7 @@ struct BackupText: Sendable {
     return "proven \(when)" + (proof.seconds.map { ", a restore takes \(Self.length($0))" } ?? "")
   }
 
-  /// How many seconds ago a moment was. The clock of the machine that took the snapshot may be fast.
+  /// How many seconds ago a moment was. The clock of the machine that took the snapshot may be a little fast.
   private func age(of moment: Instant) -> Int64 { max(0, now.secondsSinceEpoch - moment.secondsSinceEpoch) }
 
   private func ago(_ moment: Instant) -> String {

@@ -66,6 +66,11 @@ struct HealthMetrics {
         "quorate_backup_last_timestamp_seconds", "When the last backup was taken, in seconds since 1970; 0: never.",
         Int(last?.takenAt.secondsSinceEpoch ?? 0)),
       single("quorate_backup_last_size_bytes", "The size of the last backup.", last.map { Int($0.bytes) }),
+      PrometheusText.gauge(
+        "quorate_backup_unusable_snapshots", "How many of the latest snapshots do not count as backups.",
+        ["damaged", "doubtful", "refuted"].map { name in
+          (labels + [("standing", name)], "\(backups.state.unusable.count { $0.standing.name == name })")
+        }),
       single(
         "quorate_backup_proven_timestamp_seconds",
         "When a trial restore last succeeded, in seconds since 1970; 0: never.",

@@ -1,3 +1,4 @@
+internal import QuorateBackups
 internal import QuorateCore
 
 /// What differs between two snapshots, for a reader or as objects.

@@ -31,11 +31,29 @@ struct SnapshotText {
     )
   }
 
+  /// A line of the list. Programs get what has no record, or only a record, as another type.
+  func show(_ snapshot: ListedSnapshot) {
+    let record = snapshot.exists ? snapshot.entry?.record : nil
+    guard console.format == .text else {
+      let fields = (record.map(Self.fields) ?? []) + Self.fields(snapshot.standing)
+      console.result(
+        record == nil
+          ? JSONLine("stray", [("file", .string(snapshot.address))] + fields).text
+          : JSONLine("snapshot", [("file", .string(snapshot.address))] + fields).text)
+      return
+    }
+    let facts = record.map { "\($0.takenAt), revision \($0.contents.revision), \(Int($0.storedBytes).sizeText), " }
+    console.result("  \(snapshot.address)  \(facts ?? "")\(snapshot.standing.text)")
+  }
+
   /// A snapshot's content.
-  func show(_ contents: SnapshotContents, _ snapshot: EtcdSnapshot) {
+  ///
+  /// - Parameter liveKeys: How many keys a client finds; nil: they were not counted.
+  func show(_ contents: SnapshotContents, _ snapshot: EtcdSnapshot, liveKeys: Int64? = nil) {
     console.result("  hash      \(contents.hashText)")
     console.result("  revision  \(contents.revision)")
-    console.result("  keys      \(contents.keys)")
+    if let liveKeys { console.result("  keys      \(liveKeys)") }
+    console.result("  entries   \(contents.keys), with history and etcd's own")
     console.result("  size      \(Int(contents.size).sizeText) (\(contents.size) bytes)")
     console.result("  sha256    \(snapshot.sha256)")
   }
@@ -66,32 +84,8 @@ struct SnapshotText {
       "\(console.styled("==>", .bold)) Finished in \(seconds.secondsText). etcd serves all that the snapshot holds.")
   }
 
-  /// That a member without a quorum may lack what was acknowledged last.
-  func warnBehind(_ record: SnapshotRecord) {
-    ProblemReport(console: console).report(
-      Finding(
-        .warning, code: "snapshot.behind", host: record.member,
-        what: "the snapshot may lack the latest writes",
-        why: "\(record.member)'s member could not serve a read that needs a quorum when it was taken",
-        fix: "take one from each member that answers (--from HOST), and keep the one with the highest revision"))
-  }
-
-  /// That there are snapshots of clusters that have the same name, and are not known to be this one.
-  func tell(
-    ofOthers entries: [SnapshotArchive.Entry], besides series: SnapshotSeries, _ spec: ClusterSpec
-  ) {
-    let others = entries.map(\.record).filter { !series.contains($0) }
-    guard !others.isEmpty else { return }
-    let each = Dictionary(grouping: others, by: \.clusterID).sorted { $0.key < $1.key }
-    ProblemReport(console: console).report(
-      Finding(
-        .note, code: "snapshot.other-cluster",
-        what: "snapshots of other clusters that are called \(spec.name) stay: "
-          + each.map { "\($0.value.count) of \($0.key)" }.joined(separator: ", "),
-        why: series.clusterIDs.isEmpty
-          ? "no snapshot has most of its members on the configuration's hosts"
-          : "no record says that this cluster replaced them in a restore",
-        fix: "remove the ones that nobody needs"))
+  static func fields(_ standing: SnapshotStanding) -> [(String, JSONLine.Value)] {
+    [("standing", .string(standing.name)), ("why", .optional(standing.why))]
   }
 
   static func fields(_ record: SnapshotRecord) -> [(String, JSONLine.Value)] {

@@ -3,6 +3,12 @@ internal import QuorateCore
 /// A command given as one text, split into words: spaces separate them, quotes keep their content together, and a
 /// backslash takes the next character literally. Nothing else has a meaning: no shell is involved.
 enum CommandWords {
+  /// The words of `--through`; nil: it is not given.
+  static func through(_ text: String?) throws(RunFailure) -> [String]? {
+    guard let text else { return nil }
+    return try split(text, option: "--through")
+  }
+
   /// - Throws: ``RunFailure`` with the code `usage.command`.
   static func split(_ text: String, option: String) throws(RunFailure) -> [String] {
     var words: [String] = []

@@ -32,6 +32,9 @@ enum Environment {
   /// Seconds since 1970.
   static func now() -> Double { ThisMachine.now() }
 
+  /// This moment.
+  @Sendable static func moment() -> Instant { Instant(secondsSinceEpoch: Int64(now())) }
+
   /// How far this machine's time zone is ahead of UTC; 0 if it has none.
   static func secondsAheadOfUTC(at moment: Instant) -> Int64 {
     var seconds = time_t(moment.secondsSinceEpoch)

@@ -96,6 +96,24 @@ final class Interruption {
   }
 }
 
+extension Interruption {
+  /// Carries out work that leaves nothing half done. The first Ctrl-C cancels it, the second one ends this program.
+  static func cancelling<Value: Sendable>(
+    _ work: @escaping @Sendable () async throws(RunFailure) -> Value
+  ) async throws(RunFailure) -> Value {
+    let interruption = Interruption(stop: StopSignal(), report: {})
+    defer { interruption.end() }
+    let task = Task { () -> Result<Value, RunFailure> in
+      do throws(RunFailure) { return .success(try await work()) } catch { return .failure(error) }
+    }
+    interruption.cancelsAtOnce {
+      task.cancel()
+      for number in signals { signal(number, SIG_DFL) }
+    }
+    return try await task.value.get()
+  }
+}
+
 extension RunFailure {
   /// The message about a run that the user stopped.
   ///

@@ -118,7 +118,7 @@ struct OperatorTimer: Sendable {
     }
   }
 
-  /// Runs this program as the timer will: without a terminal, without an agent, with nothing of this session.
+  /// Runs this program as the timer will: in its folder, without a terminal, without an agent, with nothing of this session.
   ///
   /// - Parameters:
   ///   - fix: What to do where it does not end well.
@@ -130,14 +130,17 @@ struct OperatorTimer: Sendable {
     isGood: (QuorateCore.ExitStatus, String) -> Bool = { status, _ in status == .exited(0) }
   ) async throws(RunFailure) {
     let kept = (["PATH"] + Self.variables).compactMap { key in environment(key).map { "\(key)=\($0)" } }
-    let program = program
+    // systemd starts a user's units in the home folder, and the system's in / (systemd.exec(5), WorkingDirectory=).
+    let (program, start) = (program, isUsers ? Environment.home ?? "/" : "/")
     let (status, said) = try await DetachedThread.run { () throws(RunFailure) in
-      try Self.run(["env", "-i"] + kept + [program] + words)
+      try Self.run(["env", "-i"] + kept + [program] + words, in: start)
     }
     guard !isGood(status, said) else { return }
     throw RunFailure(
-      code: "timer.rehearsal", what: "what the timer would run fails without a terminal and an SSH agent",
-      why: "`quorate \(words.joined(separator: " "))` says: \(said)", fix: fix)
+      code: "timer.rehearsal",
+      what: "what the timer would run fails in the folder \(start), without a terminal and an SSH agent",
+      why: "`quorate \(words.joined(separator: " "))` says: \(said)",
+      fix: (words.contains("--through") ? "give every file in --through with its full path; " : "") + fix)
   }
 
   /// Asks systemd whether it understands the time, before anything is changed. It blocks. If systemd cannot be asked,
@@ -252,9 +255,11 @@ struct OperatorTimer: Sendable {
   /// Runs a program to its end; it blocks.
   ///
   /// - Returns: How it ended, and the end of what it said.
-  static func run(_ words: [String]) throws(RunFailure) -> (ExitStatus: QuorateCore.ExitStatus, said: String) {
+  static func run(_ words: [String], in folder: String? = nil) throws(RunFailure) -> (
+    ExitStatus: QuorateCore.ExitStatus, said: String
+  ) {
     let process: ChildProcess
-    switch ChildProcess.start(words, isDetached: true) {
+    switch ChildProcess.start(words, isDetached: true, in: folder) {
     case .success(let started): process = started
     case .failure(let error):
       throw RunFailure(

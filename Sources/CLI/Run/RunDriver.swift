@@ -1,3 +1,4 @@
+internal import QuorateBackups
 internal import ArgumentParser
 internal import QuorateBundle
 internal import QuorateConfiguration
@@ -68,7 +69,7 @@ struct RunDriver {
       spec: spec, otherHosts: otherHosts, plugins: plugins, wallClock: Environment.now,
       holder: "\(Environment.whoAndWhere), process \(Environment.processID), since \(startedAt.text)",
       acceptsDowntime: acceptsDowntime, takesSnapshot: takesSnapshot,
-      snapshotFolder: try? SnapshotFolder.standard(cluster: spec.name), connectSeconds: connection.connectTimeout,
+      snapshotFolder: try? SnapshotPlace.ownFolder(of: spec.name), connectSeconds: connection.connectTimeout,
       report: reporter.report)
     settings.baseFolder = context.baseFolder
     if let request {
@@ -154,7 +155,12 @@ struct RunDriver {
   ) async throws -> Plan {
     var survey = survey
     if request.changesMembers { survey = try await run.lookingAtUnlistedMembers(survey) }
-    let whole = try await run.plan(request, survey: survey)
+    var whole = try await run.plan(request, survey: survey)
+    if whole.foundsCluster, !whole.isRefused,
+      let backup = try await BackupWatch(nil, spec: spec, loaded: loaded).findingBeforeFounding()
+    {
+      whole.findings.append(backup)
+    }
     return await checkingIssuers(of: selection.map(whole.selecting) ?? whole)
   }
 

@@ -1,3 +1,4 @@
+internal import QuorateBackups
 internal import ArgumentParser
 internal import QuorateConfiguration
 internal import QuorateCore
@@ -37,6 +38,7 @@ struct SurvivorRescue {
     do {
       return try await driver.withConnections {
         var survey = try await driver.survey(locking: true)
+        let kept = await keptSnapshots()
         if let refusal = survey.refusal(toRescue: spec, from: wanted, snapshot: kept) { throw refusal }
         let host = try choose(await driver.run.survivors(survey), survey, driver)
         var isConfirmed = confirmed == spec.name
@@ -56,8 +58,9 @@ struct SurvivorRescue {
           unchanged = "no data was changed"
           survey = try await prepare(driver, survey)
         }
-        let now = Environment.now()
-        let path = try SnapshotFolder.path(nil, cluster: spec.name, at: now, suffix: nil)
+        let (now, folder) = (Environment.moment(), try SnapshotPlace.ownFolder(of: spec.name))
+        SnapshotFile.makeFolders(folder)
+        let path = try SnapshotFolder.path(folder + "/", cluster: spec.name, at: now)
         let file = try SnapshotFile(path)
         let record: SnapshotRecord
         let interruption = Interruption(stop: StopSignal(), report: {})
@@ -71,8 +74,7 @@ struct SurvivorRescue {
           }
           interruption.cancelsAtOnce { taking.cancel() }
           let taken = try await taking.value
-          record = SnapshotRecord(
-            taken, cluster: spec.name, at: Instant(secondsSinceEpoch: Int64(now)), through: nil, storedBytes: file.size)
+          record = SnapshotRecord(taken, cluster: spec.name, at: now, through: nil, storedBytes: file.size)
         } catch {
           file.discard()
           throw error
@@ -113,12 +115,11 @@ struct SurvivorRescue {
     return plan.onlyResumes ? try await prepare(driver, survey) : survey
   }
 
-  /// The path of the snapshot with a checksum, among those in the cluster's folder.
-  private func kept(_ sha256: String) -> String? {
-    guard let folder = try? SnapshotFolder.standard(cluster: spec.name) else { return nil }
-    return (try? SnapshotFolder.snapshots(of: spec.name, in: folder))?.first {
-      $0.record.snapshot.sha256 == sha256
-    }?.path
+  /// Finds the path of the snapshot with a checksum, among those in the cluster's folder. It only makes advice more exact.
+  private func keptSnapshots() async -> (String) -> String? {
+    let entries = try? await SnapshotPlace(folder: try SnapshotPlace.ownFolder(of: spec.name)).contents(of: spec.name)
+      .entries
+    return { sha256 in entries?.first { $0.record.snapshot.sha256 == sha256 }?.file?.address }
   }
 
   /// The host to restore from, and what it was compared with.

@@ -1,3 +1,4 @@
+internal import QuorateBackups
 internal import QuorateConfiguration
 internal import QuorateCore
 
@@ -10,8 +11,8 @@ struct TemporarySnapshots {
     of name: String, configuration: (spec: ClusterSpec, loaded: LoadedConfiguration)?
   ) async throws(RunFailure) -> String {
     guard SnapshotPlace.parts(of: name) != nil else { return name }
-    let found = try StoredSnapshot.find(name, in: nil) { configuration }
-    guard let stored = found.stored else { return found.path ?? name }
+    let found = try SnapshotInput.find(name, in: nil, through: nil) { configuration }
+    guard let stored = found.stored else { return found.path }
     return try await stored.archive.fetch(stored.name, into: try newFolder())
   }
 
@@ -20,10 +21,8 @@ struct TemporarySnapshots {
   /// - Throws: The exit status, after the reason was printed.
   mutating func take(by driver: RunDriver) async throws -> String {
     do {
-      let saving = SnapshotSaving(driver: driver, path: try newFolder() + "/now.db", through: nil, from: nil)
-      let record = try await driver.withConnections { try await saving.save() }
-      if !record.isCurrent { SnapshotText(console: driver.console).warnBehind(record) }
-      return saving.path
+      let saving = try SnapshotSaving(driver, to: try newFolder() + "/now.db")
+      return try await driver.save(by: saving).address
     } catch { throw driver.console.end(driver.fail(error, now: "nothing was changed on any host")) }
   }
 
@@ -33,11 +32,7 @@ struct TemporarySnapshots {
   }
 
   private mutating func newFolder() throws(RunFailure) -> String {
-    guard let state = Environment.stateFolder else {
-      throw RunFailure(
-        code: "snapshot.file", what: "there is no folder for snapshots", why: "HOME is not set", fix: "set HOME")
-    }
-    let folder = try TrialFolder(in: "\(state)/quorate")
+    let folder = try TrialFolder(in: try SnapshotPlace.workFolder())
     folders.append(folder)
     return folder.path
   }

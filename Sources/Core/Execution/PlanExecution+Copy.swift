@@ -14,18 +14,11 @@ extension PlanExecution {
           path, why: "the snapshots in the store went through \(program), and this one is in plain text",
           fix: "take another one, through the same program: quorate snapshot save --through COMMAND")
       }
-      do throws(RunFailure) {
-        let file = try await archive.keep(path, record)
-        settings.report(
-          .snapshotKept(
-            host: record.member, path: file.address, revision: record.contents.revision, sha256: record.snapshot.sha256)
-        )
-      } catch {
-        // The store may be the folder that the snapshot is in.
-        let name = path.split(separator: "/").last.map(String.init) ?? path
-        guard error.subject == .snapshot(.nameTaken), let kept = try? await archive.record(of: name), kept == record
-        else { throw error }
-      }
+      let file = try await archive.keep(path, record)
+      guard file.address != path else { return }
+      settings.report(
+        .snapshotKept(
+          host: record.member, path: file.address, revision: record.contents.revision, sha256: record.snapshot.sha256))
     } catch {
       warn(
         path, why: "\(error.what): \(error.why)",

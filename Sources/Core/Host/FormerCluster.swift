@@ -23,10 +23,11 @@ extension [MemberRecord] {
   ///
   /// - Parameters:
   ///   - token: The token of the cluster that it makes: a continued restore finds records with it.
+  ///   - others: The ids of the snapshot's cluster and of those before it, which blank hosts do not know.
   ///   - now: When it is restored.
-  func formerClusters(besides token: String, at now: Instant) -> [FormerCluster]? {
+  func formerClusters(besides token: String, and others: [String] = [], at now: Instant) -> [FormerCluster]? {
     var known = flatMap { $0.formerClusters ?? [] }
-    known += filter { $0.token != token }.compactMap(\.clusterID).map {
+    known += (filter { $0.token != token }.compactMap(\.clusterID) + others).map {
       FormerCluster(clusterID: $0, restoredAt: now.text)
     }
     var ids: Set<String> = []

@@ -189,6 +189,10 @@ extension Finding {
       case nameTaken
       /// Nothing can be restored from it.
       case useless
+      /// It went through a program, and none is given that undoes it.
+      case encrypted
+      /// A file or pipe of this machine cannot be read or written.
+      case localFile
       case other
     }
   }
@@ -368,6 +372,8 @@ extension Finding.Subject.Snapshot {
       case "unreachable": .storeSilent
       case "exists": .nameTaken
       case "damaged", "not-proven", "other": .useless
+      case "encrypted": .encrypted
+      case "file": .localFile
       default: .other
       }
   }

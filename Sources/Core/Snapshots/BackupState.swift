@@ -40,6 +40,8 @@ public struct BackupState: Sendable, Hashable {
   public var lastProof: Trial?
   /// Why the backups could not be looked at; nil: they were.
   public var fault: RunFailure?
+  /// The snapshots that are there and do not count: refuted, damaged or doubtful ones.
+  package var unusable: [ListedSnapshot] = []
 
   /// Makes a value.
   public init(last: Backup? = nil, lastTrial: Trial? = nil, lastProof: Trial? = nil, fault: RunFailure? = nil) {
@@ -53,12 +55,20 @@ public struct BackupState: Sendable, Hashable {
   ///
   /// - Parameter series: The snapshots that are of the cluster.
   public init(_ contents: SnapshotArchive.Contents, of series: SnapshotSeries) {
-    for entry in contents.entries where series.contains(entry.record) {
-      guard let file = entry.file, let takenAt = Instant(entry.record.takenAt) else { continue }
-      last = Backup(address: file.address, takenAt: takenAt, bytes: entry.record.storedBytes)
-      break
+    let all = contents.snapshots(of: series).filter(\.exists)
+    if let entry = all.first(where: \.standing.isUsable)?.entry, let takenAt = Instant(entry.record.takenAt) {
+      last = Backup(address: entry.address, takenAt: takenAt, bytes: entry.record.storedBytes)
     }
-    let trials = contents.proofs(in: series).compactMap { Trial($0.entry, $0.proof) }
+    // Files of other tools may be in the same folder. They matter only if there is nothing else.
+    unusable = all.filter { snapshot in
+      !snapshot.standing.isUsable && !snapshot.standing.isForeign
+        && (snapshot.entry != nil || last == nil || SnapshotArchive.isDated(snapshot.name))
+    }
+    let good = Set(all.filter { $0.standing == .good }.map(\.address))
+    let trials = contents.proofs(in: series).filter { $0.proof.isDamage != true }.compactMap {
+      Trial($0.entry, $0.proof)
+    }
+    .filter { $0.failure != nil || good.contains($0.address) && !$0.triedAt.isFuture(at: contents.lookedAt) }
     lastTrial = trials.first
     lastProof = trials.first { $0.failure == nil }
   }
@@ -79,24 +89,28 @@ public struct BackupState: Sendable, Hashable {
         ], !limits.isSet
       )
     }
-    guard let last else { return limits.isSet ? ([Self.none], false) : ([], true) }
-    var findings: [Finding] = []
-    var isWithinLimits = true
-    if let limit = limits.snapshotSeconds, last.takenAt.advanced(bySeconds: limit) < now {
-      isWithinLimits = false
-      findings.append(
-        Finding(
-          .warning, code: "backup.old", what: "the last backup is older than \(limit.spanText)",
-          why: "\(last.address) was taken at \(last.takenAt.text)",
-          fix: "take one now: quorate snapshot save; then find out why the timer took none"))
-    }
+    // The snapshot whose trial failed last has a finding of its own.
+    let others = unusable.filter { lastTrial?.failure == nil || $0.address != lastTrial?.address }
+    var findings = Finding.unusable(others.map { ($0.address, $0.standing) }).map { [$0] } ?? []
     if let lastTrial, let failure = lastTrial.failure {
-      isWithinLimits = isWithinLimits && limits.proofSeconds == nil
       findings.append(
         Finding(
           .warning, code: "backup.broken", what: "the last trial restore failed, at \(lastTrial.triedAt.text)",
           why: "\(lastTrial.address): \(failure)",
           fix: "take another snapshot: quorate snapshot save; then try that one: quorate snapshot prove"))
+    }
+    guard let last else { return (findings + (limits.isSet ? [Self.none] : []), !limits.isSet) }
+    var isWithinLimits = true
+    if let limit = limits.snapshotSeconds, last.takenAt.advanced(bySeconds: limit) < now {
+      isWithinLimits = false
+      findings.insert(
+        Finding(
+          .warning, code: "backup.old", what: "the last backup is older than \(limit.spanText)",
+          why: "\(last.address) was taken at \(last.takenAt.text)",
+          fix: "take one now: quorate snapshot save; then find out why the timer took none"), at: 0)
+    }
+    if lastTrial?.failure != nil {
+      isWithinLimits = isWithinLimits && limits.proofSeconds == nil
     } else if let limit = limits.proofSeconds, lastProof.map({ $0.triedAt.advanced(bySeconds: limit) < now }) ?? true {
       isWithinLimits = false
       findings.append(
@@ -120,37 +134,12 @@ extension BackupState.Trial {
   fileprivate init?(_ entry: SnapshotArchive.Entry, _ proof: SnapshotProof) {
     guard let triedAt = Instant(proof.triedAt) else { return nil }
     self.init(
-      address: entry.file?.address ?? String(entry.recordFile.address.dropLast(5)), triedAt: triedAt,
+      address: entry.address, triedAt: triedAt,
       failure: proof.failure, seconds: proof.restoreSeconds.map { $0 + proof.fetchSeconds })
   }
 }
 
 extension SnapshotArchive.Contents {
   /// What there is before the first snapshot.
-  package static let empty = Self(entries: [], leftovers: [])
-}
-
-extension SnapshotSeries {
-  /// Takes the snapshots of a cluster whose ids are known. If none is, the snapshots' own records decide.
-  ///
-  /// - Parameters:
-  ///   - clusterIDs: The ids of the cluster and of those that it replaced through restores.
-  ///   - records: The records of the snapshots, in any order.
-  public init(of spec: ClusterSpec, clusterIDs: Set<String>, among records: [SnapshotRecord]) {
-    self.init(clusterIDs: clusterIDs.isEmpty ? Self(of: spec, among: records).clusterIDs : clusterIDs)
-  }
-}
-
-extension ClusterRun.SurveyResult {
-  /// The ids of the cluster and of those that it replaced through restores, according to members and the hosts'
-  /// records; empty if none answers.
-  public func clusterIDs(_ spec: ClusterSpec) -> Set<String> {
-    var ids = Set(cluster(spec).members.compactMap { $0.clusterID?.description })
-    for host in spec.hosts {
-      guard let record = observed[host.name]?.record(host.layout) else { continue }
-      if let id = record.clusterID { ids.insert(id) }
-      ids.formUnion((record.formerClusters ?? []).map(\.clusterID))
-    }
-    return ids
-  }
+  package static func empty(at now: Instant) -> Self { Self(entries: [], leftovers: [], lookedAt: now) }
 }

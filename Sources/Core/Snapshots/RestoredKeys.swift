@@ -29,15 +29,9 @@ package struct RestoredKeys: Sendable {
     (self.descriptor, self.pages) = (descriptor, pages)
     var collector = KeyCollector(in: folder, digest: ValueDigest())
     try visit { collector.add($0) }
-    var merge = try KeyMerge(try collector.finish(), CollectedKeys(runs: []))
-    var key: [UInt8] = []
-    while let found = try merge.next(&key) {
-      guard let record = found.before, record.mark == 0 else { continue }
-      // What a restore writes to raise the revision is a revision of no key.
-      if !key.isEmpty { count += 1 }
-      latest.append(Place(main: record.revision, sub: record.place))
-    }
-    latest.sort()
+    var places: [Place] = []
+    count = try collector.finish().countLive { places.append(Place(main: $0, sub: $1)) }
+    latest = places.sorted()
   }
 
   /// The hash that etcd must give of them (`HashKV` at the snapshot's revision). Blocks, for seconds if there are many.
@@ -45,11 +39,14 @@ package struct RestoredKeys: Sendable {
   /// - Parameter compacted: The revision up to which etcd has dropped history, as it says with its hash. Of revisions up to
   ///   there, it hashes only the last one of each key, whether the others are gone from its disk or not (etcd
   ///   `server/storage/mvcc/hash.go`).
+  /// - Parameter countsLastDeletion: Whether a deletion at that very revision can be in the hash. Compaction keeps it since
+  ///   etcd 3.4.34 and 3.5.16, and those versions leave it out of the hash; an older one that opens their data does not.
   /// - Throws: ``RunFailure`` if the file cannot be read any more.
-  package func hash(compactedAt compacted: Int64) throws(RunFailure) -> UInt32 {
+  package func hash(compactedAt compacted: Int64, countsLastDeletion: Bool = false) throws(RunFailure) -> UInt32 {
     var hash = StoredKeysHash()
     try visit { entry in
       let place = Place(main: entry.revision.main, sub: entry.revision.sub)
+      if entry.isDeletion, place.main == compacted, !countsLastDeletion { return }
       if place.main > compacted || latest.isEmpty || isLatest(place) { hash.add(entry) }
     }
     return hash.finish()

@@ -15,6 +15,11 @@ public struct SnapshotArchive: Sendable {
     public var proof: SnapshotProof?
     /// The files of all trials, the latest first. They go when the snapshot goes.
     public var proofFiles: [StoredFile] = []
+
+    /// The snapshot's name in the store.
+    package var name: String { String(recordFile.name.dropLast(5)) }
+    /// Its path, or its address in the store.
+    package var address: String { file?.address ?? String(recordFile.address.dropLast(5)) }
   }
 
   /// What a store has.
@@ -26,6 +31,10 @@ public struct SnapshotArchive: Sendable {
     public var leftovers: [StoredFile]
     /// Whether there are older snapshots that were not looked at.
     package var isPart = false
+    /// The snapshots without a record that can be read.
+    var strays: [ListedSnapshot] = []
+    /// When the store was looked at.
+    package var lookedAt: Instant
 
     /// What trial restores of a cluster's snapshots showed, the latest trial first. The first one that
     /// ``SnapshotProof/isProven`` is the last one that succeeded.
@@ -55,6 +64,8 @@ public struct SnapshotArchive: Sendable {
   private static let recordLimit = 1 << 20
 
   private let store: any SnapshotStore
+  /// This machine's clock.
+  package var now: @Sendable () -> Instant = { Instant(secondsSinceEpoch: Int64(time(nil))) }
 
   /// Looks at a store.
   public init(_ store: any SnapshotStore) { self.store = store }
@@ -84,6 +95,7 @@ public struct SnapshotArchive: Sendable {
       isPart = records.count < own.count
     }
     var entries: [Entry] = []
+    var unread = Set(records.map(\.name))
     var next = records[...]
     // Eight at a time: each may be a way to a distant server and back.
     while !next.isEmpty {
@@ -92,18 +104,40 @@ public struct SnapshotArchive: Sendable {
       let read = await withTaskGroup(of: Result<Entry?, RunFailure>.self) { group in
         for file in some {
           let name = String(file.name.dropLast(5))
-          group.addTask { await self.entry(of: cluster, file, snapshot: named[name], proofs: proofs[name] ?? []) }
+          group.addTask { await self.entry(file, snapshot: named[name], proofs: proofs[name] ?? []) }
         }
         return await group.reduce(into: [Result<Entry?, RunFailure>]()) { $0.append($1) }
       }
       for result in read {
-        if let entry = try result.get() { entries.append(entry) }
+        guard let entry = try result.get() else { continue }
+        if entry.record.cluster == cluster { entries.append(entry) }
+        if entry.record.cluster == cluster || !Self.isName(entry.name, of: cluster) {
+          unread.remove(entry.recordFile.name)
+        }
       }
     }
+    let strays = files.filter { Self.isSnapshot($0, of: cluster) }.sorted { $1.name < $0.name }.compactMap { file in
+      let record = SnapshotRecord.path(of: file.name)
+      let isUnread = unread.contains(record) || named[record].map { $0.bytes > Self.recordLimit } == true
+      let why = named[record] == nil ? "it has no record" : isUnread ? "its record is damaged or cannot be read" : nil
+      return why.map { ListedSnapshot(name: file.name, address: file.address, standing: .doubtful(why: $0)) }
+    }
     return Contents(
-      entries: entries.sorted { ($1.record.takenAt, $1.recordFile.name) < ($0.record.takenAt, $0.recordFile.name) },
-      leftovers: files.filter { $0.isLeftover && Self.isName($0.name, of: cluster) }, isPart: isPart)
+      entries: entries.sorted { $1.recordFile.name < $0.recordFile.name }.sorted { $1.record.isBefore($0.record) },
+      leftovers: files.filter { $0.isLeftover && Self.isName($0.name, of: cluster) }, isPart: isPart, strays: strays,
+      lookedAt: now())
   }
+
+  /// Whether a file is named like a snapshot (`NAME.db`, `NAME.db.age`), and not like one of a cluster with another name.
+  private static func isSnapshot(_ file: StoredFile, of cluster: String) -> Bool {
+    let parts = file.name.split(separator: ".")
+    return !file.isLeftover && parts.dropFirst().suffix(2).contains("db") && parts.last != "json"
+      && !file.name.hasSuffix(unsentSuffix) && SnapshotProof.snapshot(provenBy: file.name) == nil
+      && (isName(file.name, of: cluster) || !isDated(file.name))
+  }
+
+  /// How the name of the file ends that marks a snapshot as not sent to its store yet.
+  package static let unsentSuffix = ".unsent"
 
   /// The records of the latest snapshots and of those that were tried last, as their names say it. Those whose names say
   /// nothing are among them.
@@ -121,19 +155,17 @@ public struct SnapshotArchive: Sendable {
   }
 
   /// Whether a name says when a snapshot was taken, of whichever cluster (``SnapshotFile/name(of:at:)``).
-  private static func isDated(_ name: String) -> Bool {
+  package static func isDated(_ name: String) -> Bool {
     guard let end = name.firstRange(of: "Z.db")?.lowerBound else { return false }
     return String(name[..<end].suffix(16).map { "0"..."9" ~= $0 ? "0" : $0 }) == "-00000000T000000"
   }
 
-  /// Reads a record, and the latest proof. Nil: it is not a record, or belongs to another cluster's snapshot.
+  /// Reads a record, and the latest proof. Nil: it is not a record.
   private func entry(
-    of cluster: String, _ recordFile: StoredFile, snapshot: StoredFile?, proofs: [StoredFile]
+    _ recordFile: StoredFile, snapshot: StoredFile?, proofs: [StoredFile]
   ) async -> Result<Entry?, RunFailure> {
     do throws(RunFailure) {
-      guard let record = try await self.record(in: recordFile.name).get(), record.cluster == cluster else {
-        return .success(nil)
-      }
+      guard let record = try await self.record(in: recordFile.name).get() else { return .success(nil) }
       var entry = Entry(file: snapshot, recordFile: recordFile, record: record, proofFiles: proofs)
       if let latest = proofs.first {
         entry.proof = try await recordBytes(in: latest.name).flatMap { SnapshotProof(json: $0) }
@@ -157,11 +189,9 @@ public struct SnapshotArchive: Sendable {
   public func keep(_ proof: SnapshotProof, of snapshot: String, at moment: Instant) async throws(RunFailure) {
     do throws(SnapshotStoreError) {
       let found = Self.proofs(among: try await store.list())[snapshot] ?? []
-      // Two trials can end within one second.
-      var moment = moment
-      while found.contains(where: { $0.name == SnapshotProof.name(of: snapshot, at: moment) }) {
-        moment = moment.advanced(bySeconds: 1)
-      }
+      // The last name counts. Two trials can end within one second, and an earlier one's clock may have been fast.
+      let last = found.first.flatMap { SnapshotProof.moment(in: $0.name) }
+      let moment = max(moment, last?.advanced(bySeconds: 1) ?? moment)
       let name = SnapshotProof.name(of: snapshot, at: moment)
       try await store.put(PutRequest(name: name, content: .bytes(proof.json)))
       // One that a store has locked does no harm: the latest counts.
@@ -198,9 +228,8 @@ public struct SnapshotArchive: Sendable {
   func program(ofLatest cluster: String) async throws(RunFailure) -> String? {
     let files: [StoredFile]
     do throws(SnapshotStoreError) { files = try await store.list() } catch { throw RunFailure(error) }
-    let latest = files.filter { !$0.isLeftover }.map(\.name).filter { name in
-      Self.isName(name, of: cluster) && !name.hasSuffix(".json") && SnapshotProof.snapshot(provenBy: name) == nil
-    }.max()
+    let latest = files.filter { Self.isName($0.name, of: cluster) && Self.isSnapshot($0, of: cluster) }.map(\.name)
+      .max()
     let ending = latest?.dropFirst(SnapshotFile.name(of: cluster, at: Instant(secondsSinceEpoch: 0)).count + 1) ?? ""
     return ending.isEmpty ? nil : String(ending)
   }
@@ -222,14 +251,27 @@ public struct SnapshotArchive: Sendable {
     defer { close(file) }
     do throws(SnapshotStoreError) {
       try await store.put(PutRequest(name: recordName, content: .bytes(record.json)))
-    } catch { throw RunFailure(error) }
+    } catch {
+      // An earlier attempt may have ended after the record, or the store may be the folder that the snapshot is in.
+      guard error.code == .exists, try await self.record(of: name) == record else { throw RunFailure(error) }
+    }
     do throws(SnapshotStoreError) {
       return try await store.put(
         PutRequest(name: name, content: .descriptor(file, count: record.storedBytes)))
     } catch {
+      if error.code == .exists, let there = try await self.file(named: name), there.bytes == record.storedBytes {
+        return there
+      }
       // A record alone means nothing. This is done even after a cancellation.
       let store = store
       await Task { _ = try? await store.delete(recordName) }.value
+      throw RunFailure(error)
+    }
+  }
+
+  /// A file as the store lists it; nil: it does not.
+  package func file(named name: String) async throws(RunFailure) -> StoredFile? {
+    do throws(SnapshotStoreError) { return try await store.list().first { $0.name == name } } catch {
       throw RunFailure(error)
     }
   }
@@ -309,7 +351,7 @@ public struct SnapshotArchive: Sendable {
 
   /// What a snapshot is called on this machine. Its name in the store is anybody's: nothing in it may lead to another folder, or
   /// mean something to a shell.
-  static func localName(for name: String) -> String {
+  package static func localName(for name: String) -> String {
     let plain = name.map { $0.isASCII && ($0.isLetter || $0.isNumber) || "-._".contains($0) ? $0 : "_" }
     return plain.first == "." || plain.first == "-" ? "_" + String(plain.dropFirst()) : String(plain)
   }

@@ -26,6 +26,20 @@ public struct SnapshotFile: Sendable {
   /// Its current size in bytes.
   public var size: Int64 { file.size }
 
+  /// Why no more can be written to the file; nil: more can. After a failure, this tells a full disk from a member's
+  /// fault. The content is useless afterwards.
+  package func writeFailure() -> RunFailure? {
+    let zeros = [UInt8](repeating: 0, count: 1 << 20)
+    // The first write may only fill the last block.
+    for _ in 0..<2 where pwrite(descriptor, zeros, zeros.count, off_t(size)) < 0 {
+      let why = String(cString: strerror(errno))
+      return RunFailure(
+        code: "snapshot.file", what: "cannot write the snapshot to \(path) on this machine",
+        why: "\(why), after \(size.bytesText)", fix: "make room on that disk, or save the snapshot to another one")
+    }
+    return nil
+  }
+
   /// Syncs the file, writes its record and gives both their final names. Blocks. This value cannot be used afterwards.
   ///
   /// - Throws: ``RunFailure`` if that fails. The partial file is then gone.

@@ -34,6 +34,8 @@ public struct SnapshotProof: Sendable, Codable, Hashable {
   public var fetchSeconds: Double
   /// How long it took until etcd served what was fetched, in seconds; nil: it never did.
   public var restoreSeconds: Double?
+  /// Whether this is no trial: the file was only read, and its bytes are not the ones that were taken.
+  package var isDamage: Bool?
 
   /// Whether etcd served exactly what the snapshot says it holds.
   public var isProven: Bool { failure == nil }
@@ -73,6 +75,16 @@ public struct SnapshotProof: Sendable, Codable, Hashable {
   /// it for a snapshot's record.
   public static func name(of snapshot: String, at moment: Instant) -> String {
     snapshot + mark + moment.text.filter { $0 != ":" && $0 != "-" }
+  }
+
+  /// The time in the name of a proof's file.
+  static func moment(in name: String) -> Instant? {
+    var text = Array(name.suffix(16))
+    guard text.count == 16 else { return nil }
+    for (place, mark) in [(13, ":"), (11, ":"), (6, "-"), (4, "-")] as [(Int, Character)] {
+      text.insert(mark, at: place)
+    }
+    return Instant(String(text))
   }
 
   /// The name of the snapshot that a file proves; nil: it is not a proof.

@@ -27,6 +27,11 @@ public struct SnapshotRecord: Sendable, Codable, Hashable {
   public var through: String?
   /// The file's size, in bytes.
   public var storedBytes: Int64
+  /// The SHA-256 of the file, if it went through a program: it shows damage without the key. Nil: the file is plain and
+  /// ends with its own checksum, or the record does not have it.
+  public var storedSHA256: String?
+  /// The peer URLs of the configuration's hosts at the time; nil: the record does not have them.
+  var peerURLs: [String]?
 
   /// Makes the record of a snapshot.
   ///
@@ -44,6 +49,7 @@ public struct SnapshotRecord: Sendable, Codable, Hashable {
     isCurrent = taken.behind == nil
     snapshot = taken.snapshot
     contents = taken.contents
+    peerURLs = taken.peerURLs
     self.through = through
     self.storedBytes = storedBytes
   }
@@ -61,4 +67,28 @@ public struct SnapshotRecord: Sendable, Codable, Hashable {
 
   /// The record as its file contains it: JSON, with sorted keys, one per line.
   public var json: [UInt8] { (try? RecordText.json(self)) ?? [10] }
+}
+
+extension SnapshotRecord {
+  /// Whether it was taken before another one, by its date, and within one second by its revision.
+  package func isBefore(_ other: SnapshotRecord) -> Bool {
+    (takenAt, contents.lastRevision) < (other.takenAt, other.contents.lastRevision)
+  }
+
+  /// Whether its data is older than another one's, by restores and revisions. The date only breaks a tie.
+  package func hasOlderData(than other: SnapshotRecord) -> Bool {
+    (lineage.count, contents.lastRevision, takenAt) < (other.lineage.count, other.contents.lastRevision, other.takenAt)
+  }
+
+  /// Whether its date is later than a moment by more than clocks usually differ.
+  package func isDatedAfter(_ moment: Instant) -> Bool { Instant(takenAt)?.isFuture(at: moment) == true }
+
+  /// Why a file of this size cannot hold the snapshot; nil: it can.
+  package func fault(ofSize bytes: Int64) -> String? {
+    guard bytes == storedBytes else { return "it has \(bytes) bytes, and its record says \(storedBytes)" }
+    // No program compresses better: the checksum, the members' ids and each entry's revision take room.
+    let least = min(snapshot.bytes, max(200, contents.keys / 4, snapshot.bytes / 100_000))
+    guard let through, bytes < least else { return nil }
+    return "\(through) made \(bytes) bytes of \(snapshot.bytes), which is too few to hold them"
+  }
 }

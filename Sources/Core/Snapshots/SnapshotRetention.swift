@@ -1,3 +1,5 @@
+internal import Glibc
+
 /// Which snapshots stay when old ones are removed: a number of the latest, and the last one of each of a number of
 /// hours, days, weeks and months. Hours and days without a snapshot do not count, so a pause in the backups does not
 /// lead to a removal.
@@ -7,7 +9,7 @@
 public struct SnapshotRetention: Sendable, Hashable {
   /// Why a snapshot stays.
   public enum Reason: String, Sendable, Hashable, CaseIterable {
-    /// It is among the latest. The last one of all always is.
+    /// It is among the latest. The last one of all always is, and so are damaged ones after it.
     case latest
     /// It is the last one of its hour.
     case hour
@@ -19,7 +21,7 @@ public struct SnapshotRetention: Sendable, Hashable {
     case month
     /// Of those that a trial restore has proven, it is the last one.
     case proven
-    /// Its age is unknown.
+    /// Its age is unknown, or in doubt.
     case undated
   }
 
@@ -95,12 +97,31 @@ public struct SnapshotRetention: Sendable, Hashable {
 }
 
 extension SnapshotRetention {
-  /// Says of each snapshot in a store why it stays.
+  /// Says of each snapshot in a store why it stays. One that is refuted, damaged or doubtful fills no place.
   ///
   /// - Parameter entries: All snapshots of a cluster.
   /// - Returns: The reasons, in the same order. A snapshot without any can be removed.
   public func reasons(toKeep entries: [SnapshotArchive.Entry]) -> [[Reason]] {
-    reasons(
-      toKeep: entries.map { Candidate(takenAt: Instant($0.record.takenAt), isProven: $0.proof?.isProven == true) })
+    let now = Instant(secondsSinceEpoch: Int64(time(nil)))
+    return reasons(toKeep: entries.map(\.record), SnapshotStanding.of(entries, at: now))
+  }
+
+  /// Likewise, for snapshots that are judged already.
+  package func reasons(toKeep records: [SnapshotRecord], _ standings: [SnapshotStanding]) -> [[Reason]] {
+    let usable = records.indices.filter { standings[$0].isUsable }
+    var kept = reasons(
+      toKeep: usable.map { Candidate(takenAt: Instant(records[$0].takenAt), isProven: standings[$0] == .good) })[...]
+    let newest = usable.map { records[$0] }.max { $0.hasOlderData(than: $1) }
+    return zip(records, standings).map { record, standing in
+      switch standing {
+      case .good, .unproven:
+        let reasons = kept.removeFirst()
+        return reasons.isEmpty && record == newest ? [.latest] : reasons
+      case .doubtful, .foreign: return [.undated]
+      case .refuted, .damaged:
+        // Until there is a later one, it may hold the only copy of the last writes.
+        return newest.map { record.isBefore($0) && record.hasOlderData(than: $0) } == true ? [] : [.latest]
+      }
+    }
   }
 }

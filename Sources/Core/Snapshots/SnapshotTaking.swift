@@ -15,6 +15,8 @@ public struct TakenSnapshot: Sendable, Hashable {
   public var snapshot: EtcdSnapshot
   /// Its contents.
   public var contents: SnapshotContents
+  /// The peer URLs of the configuration's hosts.
+  var peerURLs: [String]?
 }
 
 /// Takes a snapshot of a member from the operator's machine.
@@ -41,7 +43,7 @@ struct SnapshotTaking: Sendable {
         let former = own?.clusterID == status.clusterID.description ? own?.formerClusters?.map(\.clusterID) : nil
         return TakenSnapshot(
           host: host.name, status: status, formerClusterIDs: former, behind: behind, snapshot: snapshot,
-          contents: contents)
+          contents: contents, peerURLs: settings.spec.hosts.map(\.peerURL))
       }
     } catch let error as EtcdError {
       throw RunFailure(error, of: host)
@@ -69,8 +71,9 @@ struct SnapshotTaking: Sendable {
       let taken = try await take(session, to: file.descriptor)
       record = SnapshotRecord(taken, cluster: cluster, at: now, through: nil, storedBytes: file.size)
     } catch {
+      let cause = file.writeFailure() ?? error
       file.discard()
-      throw error
+      throw cause
     }
     try await DetachedThread.run { () throws(RunFailure) in try file.commit(record) }
     return (path, record)

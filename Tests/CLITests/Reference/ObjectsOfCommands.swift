@@ -53,6 +53,7 @@ extension PrintedObject.Section {
       - restoreSeconds (number or null): How long that one took, the way from the store included.
       - trialFailure (text or null): Why the last trial restore failed. Null: it did not.
       - fault (text or null): Why the backups could not be looked at. Null: they were.
+      - unusable (list of texts): The snapshots that do not count: refuted, damaged or doubtful ones.
       - withinLimits (true or false): Whether they are as new, and as newly proven, as you want them.
 
       summary of `status` and `health`
@@ -210,11 +211,18 @@ extension PrintedObject.Section {
       - storedBytes (whole number): The size of the file.
       - hash (whole number): The hash of the data, as `etcdctl snapshot status` has it.
       - revision (whole number): The revision of the data.
-      - totalKey (whole number): How many keys it has.
+      - totalKey (whole number): How many entries the database has, with history and etcd's own.
       - totalSize (whole number): The size of the database.
       - sha256 (text): The checksum of the snapshot.
       - clusterVersion (text or null): The version that the cluster spoke.
       - members (list of texts): The members that the cluster had.
+      - liveKeys (whole number): `snapshot status` only: how many keys a client finds.
+      - standing (text): `snapshot list` only: `good`, `unproven`, `refuted`, `damaged`, `doubtful` or `other-cluster`.
+      - why (text or null): `snapshot list` only: why it does not count as a backup. Null: it does.
+
+      stray of `snapshot list`
+      A snapshot without a record that can be read, or a record without its snapshot. It has `standing` and `why` too.
+      - file (text): Its path, or its address in a store.
 
       proof of `snapshot prove`
       A snapshot that was restored as a trial, and is proven. If it is not, there is a `diagnostic` instead.
@@ -233,14 +241,14 @@ extension PrintedObject.Section {
       - seconds
 
       pruned of `snapshot prune` and `snapshot save`
-      A snapshot that is removed, or would be. It has the keys of `snapshot` above, but `whole`.
+      A snapshot that is removed, or would be. It has the keys of `snapshot` above, but `whole` and `liveKeys`.
       - file (text): Its path, or its address in a store.
 
       kept of `snapshot prune` with `--dry-run`
-      A snapshot that would stay. It has the keys of `snapshot` above, but `whole`.
+      A snapshot that would stay. It has the keys of `snapshot` above, but `whole` and `liveKeys`.
       - file (text): Its path, or its address in a store.
       - reasons (list of texts): Why: `latest`, or the last one of its `hour`, `day`, `week` or `month`; `proven`, the last one
-      that a trial restore has proven; `undated`, if its record has no time.
+      that a trial restore has proven; `undated`, if it is doubtful.
       - lock (text or null): Until when the store has it locked. Only a snapshot without other reasons is looked at for that.
 
       differences of `snapshot diff`

@@ -8,6 +8,10 @@ extension ExplanationSubject {
       The last trial restore of a backup failed.
       fix: Take another snapshot with `quorate snapshot save`, and try that one with `quorate snapshot prove`.
 
+      backup.exists
+      The plan founds an empty cluster, and the store has a backup under its name. The hosts may have lost their data.
+      fix: If you want that data back, run `quorate restore FILE` instead. If you want a new cluster, go on.
+
       backup.none
       There is no backup of the cluster where Quorate looks, and you have said how old the last one may be.
       fix: Take one with `quorate snapshot save`. If there are some elsewhere, name the place with `--store`.
@@ -23,6 +27,12 @@ extension ExplanationSubject {
       backup.unproven
       No trial restore has succeeded for longer than you allow.
       fix: Try the last backup with `quorate snapshot prove`.
+
+      backup.unusable
+      These snapshots are refuted, damaged or doubtful. They do not count as backups, and fill no place when old ones are
+      removed.
+      fix: `quorate snapshot list` says what each one is. If the latest is among them, take another one with
+      `quorate snapshot save`.
 
       reset.keeps
       etcd's data and the CA stay on the hosts, because they cannot be made again.
@@ -128,8 +138,9 @@ extension ExplanationSubject {
       fix: Finish that one with its own snapshot, or go back with `quorate restore --undo`.
 
       restore.other-cluster
-      The snapshot is of another cluster.
-      fix: Name another snapshot. To use this one anyway, copy it without the record next to it (`FILE.json`).
+      The snapshot is of another cluster, or of one that ran on these hosts before they were reset.
+      fix: Choose one of this cluster from `quorate snapshot list`. If you do want that data here, add
+      `--allow-other-cluster`.
 
       restore.other-terms
       One host was already restored with other options or other members.
@@ -159,6 +170,10 @@ extension ExplanationSubject {
       There is too little space on a host. The new data is prepared next to the old data, which is kept.
       fix: Make room on that disk, then run the same command again.
 
+      restore.standing
+      The snapshot is whole, but a trial restore of it failed, or its date cannot be right.
+      fix: See whether `quorate snapshot list` has a better one.
+
       restore.too-much
       So many objects cannot be put back one by one.
       fix: Select fewer at a time, or restore the whole cluster.
@@ -180,7 +195,7 @@ extension ExplanationSubject {
       fix: Finish it with the same snapshot, or go back with `quorate restore --undo`.
 
       restore.unknown-origin
-      The snapshot has no record next to it, and its members are not those of this cluster.
+      The snapshot's members had the addresses of these hosts. Nothing else says that it is of this cluster.
       fix: Check that it is the right file.
 
       restore.unread
@@ -228,9 +243,13 @@ extension ExplanationSubject {
       Another run is writing a snapshot to this file.
       fix: Wait until it has ended, or choose another name.
 
+      snapshot.clock
+      This machine's clock and the hosts' differ by more than a minute. The snapshot gets the earlier of the two times.
+      fix: Set up time synchronisation on the machine whose clock is wrong.
+
       snapshot.command
-      The program given by `--through` could not be started, or failed.
-      fix: Try the command by itself.
+      The program given by `--through` could not be started, failed, or did not write the snapshot to its standard output.
+      fix: Try the command by itself. It must read its standard input, and write its standard output.
 
       snapshot.damaged
       The file is not a complete snapshot.
@@ -266,7 +285,8 @@ extension ExplanationSubject {
 
       snapshot.no-etcd
       This machine has no etcd that a snapshot can be tried with, or none in a version that opens it.
-      fix: Install `etcd` and etcdutl (etcdctl before etcd 3.6) in the snapshot's version, or name the program with `--etcd`.
+      fix: Add `--install` or `--bundle FILE`, which bring it for the trial. Or name an etcd with `--etcd` that has etcdutl
+      (etcdctl before etcd 3.6) next to it.
 
       snapshot.no-folder
       There is no folder for the snapshot that is taken before a change, because `HOME` is not set.
@@ -274,7 +294,7 @@ extension ExplanationSubject {
 
       snapshot.no-member
       No member can be asked for a snapshot. Before a change this is a warning, and the change is made without one.
-      fix: Start a member with `quorate apply`. If none comes back, copy a data folder before you continue.
+      fix: `quorate health` says why they do not serve. If none comes back, copy a data folder before you continue.
 
       snapshot.no-such-objects
       Neither snapshot has objects of the kind or namespace that was asked for. The name may be mistyped.
@@ -297,16 +317,21 @@ extension ExplanationSubject {
       The snapshot was restored as a trial, and etcd does not start with it, or does not have what the snapshot holds.
       fix: Take another one with `quorate snapshot save`, and prove it with `quorate snapshot prove`.
 
+      snapshot.not-stored
+      The store said that it took the snapshot, but did not give the same bytes back. The snapshot is still on this machine.
+      fix: Check the store, and any proxy in front of it. The next `quorate snapshot save` sends the snapshot again.
+
       snapshot.other
-      This is a complete snapshot, but not the one that its record describes.
-      fix: Find the right file, or take another snapshot.
+      The file is a whole snapshot, but its record describes another one, or is damaged.
+      fix: If the file is the one you want, restore it with `--ignore-record`.
 
       snapshot.other-cluster
-      The folder has snapshots of other clusters with the same name. They stay.
-      fix: Remove by hand what nobody needs.
+      The store has snapshots of other clusters with the same name, or of the one on other hosts that this one was
+      restored from. They stay, because that cluster may still need them.
+      fix: Nothing is needed. A configuration with that cluster's hosts prunes them.
 
       snapshot.proof-lost
-      The result of a trial restore could not be kept next to the snapshot, so `quorate status` does not know of it.
+      What a trial restore or a check found could not be kept next to the snapshot, so `quorate status` does not know of it.
       fix: Allow the keys of this machine to write to the store.
 
       snapshot.store
@@ -316,5 +341,9 @@ extension ExplanationSubject {
       snapshot.unreachable
       The store does not answer, or its certificate cannot be trusted.
       fix: Check the endpoint and the way to it. A CA of your own belongs under `caFile`.
+
+      snapshot.unsent
+      The store did not take an earlier snapshot, and it could not be sent now either. It is still on this machine.
+      fix: Correct what the warning names. The next `quorate snapshot save` tries again.
       """)
 }

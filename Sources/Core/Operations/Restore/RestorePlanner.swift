@@ -17,6 +17,7 @@ struct RestorePlanner {
           why: "its checksum is \(other.sha256), its revision \(other.revision)",
           fix: "finish it with that file, or undo it: quorate restore --undo"))
     }
+    if records.isEmpty { findings += request.origin?.findings(restoringInto: .init(input)) ?? [] }
     let installing = InstallationStage(input: input)
     findings += installing.findings
     if let stage = installing.stage {

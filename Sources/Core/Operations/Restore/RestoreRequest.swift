@@ -16,6 +16,8 @@ public struct RestoreRequest: Sendable, Codable, Hashable {
   public var raisesRevision: Bool?
   /// Whether the control plane on the configuration's nodes is stopped while the data is exchanged; nil: not.
   public var restartsControlPlane: Bool?
+  /// Whose data the snapshot holds; nil: that is not checked.
+  package var origin: SnapshotOrigin?
   /// The tools that cannot raise the revision, if they were asked.
   var cannotRaise: [String]?
   /// Why hosts could not say that, by their names.
@@ -36,7 +38,7 @@ public struct RestoreRequest: Sendable, Codable, Hashable {
   /// The request once it was carried out: the hosts were asked, and the control plane runs again.
   var settled: RestoreRequest {
     var request = self
-    (request.raisesRevision, request.restartsControlPlane) = (nil, nil)
+    (request.raisesRevision, request.restartsControlPlane, request.origin) = (nil, nil, nil)
     return request
   }
 }

@@ -1,10 +1,8 @@
 /// `quorate restore FILE --only …`: single objects from a snapshot, put back into the running cluster. What exists is left as it
 /// is, and no member is stopped.
 struct RestoreObjects: Operation {
-  /// The id of the cluster that the snapshot is of; nil: its record does not say, or it has none.
-  var clusterID: String?
-  /// The members of that cluster, as the snapshot has them.
-  var members: [SnapshotMember]
+  /// Whose data the snapshot holds.
+  var origin: SnapshotOrigin
   /// The prefix of Kubernetes' objects.
   var prefix: String
   /// What was selected, without values.
@@ -69,15 +67,14 @@ extension PlanRequest {
   /// - Parameters:
   ///   - objects: The objects.
   ///   - selection: What they were selected by.
-  ///   - contents: The snapshot's content.
-  ///   - record: The record next to it; nil: none.
+  ///   - origin: Whose data they are.
   package static func restoreObjects(
-    _ objects: SelectedObjects, _ selection: ObjectSelection, from contents: SnapshotContents, _ record: SnapshotRecord?
+    _ objects: SelectedObjects, _ selection: ObjectSelection, from origin: SnapshotOrigin
   ) -> PlanRequest {
     .other(
       OperationRequest(
         RestoreObjects(
-          clusterID: record?.clusterID, members: contents.members, prefix: selection.prefix, objects: objects.objects,
+          origin: origin, prefix: selection.prefix, objects: objects.objects,
           leftOut: objects.leftOut)))
   }
 }

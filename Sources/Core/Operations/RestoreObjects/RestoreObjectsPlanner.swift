@@ -10,9 +10,11 @@ struct RestoreObjectsPlanner {
       findings.append(input.notFounded)
     } else if let present = request.present {
       let returning = ReturningObjects(request.objects, present)
-      findings += origin
       // Afterwards, all that was said before.
-      if !request.isDone { findings += ObjectFindings(request: request, present: present, returning: returning).all }
+      if !request.isDone {
+        findings += request.origin.findings(restoringInto: .init(input))
+        findings += ObjectFindings(request: request, present: present, returning: returning).all
+      }
       if !returning.objects.isEmpty {
         findings += closedGate
         stages = SnapshotFirst(input: input).before([stage(returning.objects)], findings: &findings)
@@ -55,33 +57,5 @@ struct RestoreObjectsPlanner {
     Finding(
       .error, code: "gate.closed", what: "no object can be put back now", why: why,
       fix: "see `quorate health`; once the members are healthy, run the same command again")
-  }
-
-  /// Whether the snapshot is of this cluster. Restores give a cluster another id, and its members too.
-  private var origin: [Finding] {
-    let facts = ClusterFacts(input.observation)
-    let own = [facts.clusterID?.description, input.identity.clusterID].compactMap(\.self)
-    if let clusterID = request.clusterID {
-      let former = input.identity.formerClusters?.map(\.clusterID) ?? []
-      guard !(own + former).contains(clusterID) else { return [] }
-      return [
-        Finding(
-          .error, code: "restore.other-cluster",
-          what: "the snapshot is of the cluster \(clusterID), not of \(own.first ?? input.spec.name)",
-          why: "the record next to it says so",
-          fix: "name another snapshot; to use this one anyway, copy it without its record")
-      ]
-    }
-    let isKnown = request.members.contains { member in
-      facts.list?.contains { $0.id == member.id || !Set($0.peerURLs).isDisjoint(with: member.peerURLs) } == true
-    }
-    return isKnown || request.isDone
-      ? []
-      : [
-        Finding(
-          .warning, code: "restore.unknown-origin", what: "nothing says that the snapshot is of this cluster",
-          why: "it has no record, and none of the members in it is one of \(input.spec.name)'s",
-          fix: "check that it is the right file before you continue")
-      ]
   }
 }

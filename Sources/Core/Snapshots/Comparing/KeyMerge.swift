@@ -64,3 +64,21 @@ struct KeyMerge {
     }
   }
 }
+
+extension CollectedKeys {
+  /// Counts the keys that a client would find: those whose last revision is no deletion. Blocks.
+  ///
+  /// - Parameter each: Gets each of these last revisions, and its place in its transaction.
+  package func countLive(_ each: (Int64, Int64) -> Void = { _, _ in }) throws(RunFailure) -> Int64 {
+    var merge = try KeyMerge(self, CollectedKeys(runs: []))
+    var key: [UInt8] = []
+    var count: Int64 = 0
+    while let found = try merge.next(&key) {
+      guard let record = found.before, record.mark == 0 else { continue }
+      // What a restore writes to raise the revision is a revision of no key.
+      if !key.isEmpty { count += 1 }
+      each(record.revision, record.place)
+    }
+    return count
+  }
+}
