@@ -561,7 +561,8 @@ END
       # A member that ends closes what it has just accepted.
       trap "" PIPE
       last="nothing listens on $0 port $1"
-      trap "echo \"\$last\"; exit 1" TERM
+      # timeout signals this shell, and then its whole group.
+      trap "trap \"\" TERM; echo \"\$last\"; exit 1" TERM
       set -f
       printf -v nl "\n"
       host=$0 port=$1 before=$2 was=$3 well=$4 unchanged=$5 count=$6
