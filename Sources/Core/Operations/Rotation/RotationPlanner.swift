@@ -260,10 +260,7 @@ struct RotationPlanner {
       request.findings(of: input) + rotation.findings + EtcdVersions(input: input).change
     let health = ClusterHealth(input.observation)
     if !input.isFounded {
-      findings.append(
-        Finding(
-          .error, code: "cluster.not-founded", what: "the cluster has not been created yet",
-          why: "until then, its CA can simply be deleted", fix: "run quorate apply"))
+      findings.append(input.notFounded)
     } else if !health.isHealthy, InterruptedWork(input: input).stages().isEmpty, !isDown(by: rotation) {
       findings.append(
         Finding(

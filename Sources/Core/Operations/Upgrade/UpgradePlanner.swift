@@ -16,11 +16,7 @@ struct UpgradePlanner {
     // ``UpgradePath`` already describes the path, and the other plan's findings about versions are about staying.
     plan.findings.removeAll { $0.subject == .upgrade || $0.subject == .etcd(.version) }
     guard input.isFounded else {
-      plan.findings.append(
-        Finding(
-          .error, code: "cluster.not-founded", what: "there is no cluster to upgrade",
-          why: "it has not been created yet",
-          fix: "quorate apply creates it with the version in the configuration"))
+      plan.findings.append(input.notFounded)
       return plan
     }
     if plan.onlyResumes, input.hasSupply {
