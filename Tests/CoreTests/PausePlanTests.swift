@@ -75,6 +75,14 @@ import Testing
     #expect(running.isEmpty && !running.isRefused && !running.looksAtHealth, "\(running.findings)")
   }
 
+  @Test func `A member that had to be killed when it was paused is paused, not failing`() {
+    var killed = input(paused: ["b"])
+    let failing = Finding(.warning, code: "member.failing", host: "b", what: "it ended with status 9")
+    killed.hosts[1].service.findings = [failing]
+    #expect(Planner(killed).plan(.pauseMember("b")).isEmpty)
+    #expect([failing].besidesCauses([.paused("b", since: killed.now, .error)]).isEmpty)
+  }
+
   @Test func `A paused member is started by resume, and by apply`() throws {
     let paused = input(paused: ["b"])
     for request in [PlanRequest.resumeMember("b"), .bootstrap] {

@@ -129,7 +129,7 @@ public struct ClusterHealth: Sendable, Codable, Hashable {
     }
     let answering = facts.voters.count { facts.status(of: $0) != nil }
     if !hasQuorum, answering >= quorum, facts.leaders(among: facts.voters).isEmpty {
-      let isExplained = trouble.values.contains { $0.cause != nil }
+      let isExplained = facts.observation.members.contains { $0.status != nil && trouble[$0.host]?.cause != nil }
       findings.append(
         Finding(
           .error, code: "etcd.no-leader", what: "the members have no leader: \(answering) of \(voters) voters answer",
@@ -232,7 +232,7 @@ public struct ClusterHealth: Sendable, Codable, Hashable {
       return "one side has the data of another cluster: check that each host has the right disk mounted"
         + (hasQuorum ? ". Otherwise \(rebuilding(host))" : "")
     }
-    if trouble.logged != nil { return isRebuilt ? rebuilding(host) : "" }
+    if trouble.isDataDamaged || trouble.logged == .emptyData { return isRebuilt ? rebuilding(host) : "" }
     return trouble.failure == nil ? "" : "once the cause is fixed, run quorate apply"
   }
 

@@ -6,9 +6,7 @@ extension HostLayout {
 extension ObservedHost {
   /// When the host's member was paused; nil if it was not, or if something has started it since.
   func pausedSince(_ host: HostSpec, _ service: ServiceReply) -> Instant? {
-    guard service.needsStart, !listens(on: host.peerEndpoint),
-      !service.findings.contains(where: { $0.subject == .member(.failing) })
-    else { return nil }
+    guard service.needsStart, !listens(on: host.peerEndpoint) else { return nil }
     return answers.file(host.layout.pauseRecord).text.flatMap { Instant($0.trimmed) }
   }
 }

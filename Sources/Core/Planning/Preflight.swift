@@ -214,6 +214,8 @@ extension [Finding] {
       let known = others.filter { $0.host == finding.host && causes.contains($0.subject) }.map(\.subject)
       return switch finding.subject {
       case .member(.notRunning): known.isEmpty
+      // A member that had to be killed when it was paused counts as failed.
+      case .member(.failing): !known.contains(.member(.paused))
       case .member(.refused): !known.contains(.host(.unmounted))
       default: true
       }
