@@ -210,7 +210,6 @@ final class CurlSession {
     var fields = ["Content-Type: application/json"]
     switch exchange.form {
     case .json: break
-    case .streamed: break
     case .grpc:
       fields = ["Content-Type: application/grpc", "TE: trailers"]
       codes.append(quorate_curl_set_long(easy, CURLOPT_HTTP_VERSION, Int(CURL_HTTP_VERSION_2TLS)))

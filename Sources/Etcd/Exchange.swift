@@ -4,8 +4,6 @@ struct Exchange: Sendable {
   enum Form: Sendable {
     /// JSON by HTTP/1.1 on the open connection; the answer is collected.
     case json
-    /// JSON by HTTP/1.1; the answer's body is written to a sink as it arrives.
-    case streamed(any BodySink)
     /// A gRPC message by HTTP/2 on the connection kept for gRPC; the answer is collected, or written to a sink as it
     /// arrives.
     case grpc((any BodySink)?)
@@ -17,13 +15,7 @@ struct Exchange: Sendable {
     var isGRPC: Bool { if case .grpc = self { true } else { false } }
 
     /// Where the answer's body is written; nil if it is collected.
-    var sink: (any BodySink)? {
-      switch self {
-      case .streamed(let sink): sink
-      case .grpc(let sink): sink
-      case .json, .handshake, .diagnosis: nil
-      }
-    }
+    var sink: (any BodySink)? { if case .grpc(let sink) = self { sink } else { nil } }
   }
 
   /// The call's name in etcdctl.

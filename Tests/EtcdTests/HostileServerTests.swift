@@ -194,11 +194,8 @@ import Testing
   }
 
   @Test(arguments: [
-    "HTTP/1.1 200 OK\r\n\r\n{\"result\":{\"blob\":\"AAAA\"}}\n",
-    "HTTP/1.1 200 OK\r\n\r\n{\"result\":{\"blob\":\"!!!!\"}}\n",
-    "HTTP/1.1 200 OK\r\n\r\n{\"result\":{\"blob\":\"AAAA\",\"remaining_bytes\":\"-5\"}}\n",
-    "HTTP/1.1 200 OK\r\n\r\nhello\n", "HTTP/1.1 200 OK\r\n\r\n", "HTTP/1.1 200 OK\r\n\r\n{}\n",
-    "HTTP/1.1 200 OK\r\n\r\n{\"error\":{\"grpc_code\":14,\"message\":\"etcdserver: no leader\"}}\n",
+    "HTTP/1.1 200 OK\r\n\r\nhello\n", "HTTP/1.1 200 OK\r\n\r\n", "HTTP/1.1 200 OK\r\n\r\n\0\0\0\0\u{2}\u{1a}\u{7}",
+    "HTTP/1.1 200 OK\r\n\r\n\0\0\0\0\u{3}\u{1a}\u{1}A",
   ])
   func `A stream that is not a snapshot is refused`(_ text: String) async throws {
     try await withAuthority { authority in
@@ -212,7 +209,7 @@ import Testing
       _ = await server.process.waitForLine { $0.contains("CIPHER is") }
       await server.stop()
       let error = await #expect(throws: EtcdError.self) { try await task.value }
-      let codes: [EtcdError.Code] = [.snapshotFailed, .connectionLost, .refused]
+      let codes: [EtcdError.Code] = [.snapshotFailed, .connectionLost, .notEtcd]
       #expect(error.map { codes.contains($0.code) } == true, "\(String(describing: error))")
       close(target)
       await client.close()

@@ -70,20 +70,10 @@ import Testing
     for _ in 0..<EveryTest.inputs(20_000) { _ = try? Self.read(random.damaged(Self.hash)) }
   }
 
-  /// A snapshot of 1024 bytes as a stream of lines.
-  private static let snapshot: (lines: [UInt8], content: [UInt8]) = {
+  /// A snapshot of 1024 bytes, and their SHA-256.
+  private static let snapshot: [UInt8] = {
     let content = (0..<1024).map { UInt8(truncatingIfNeeded: $0 &* 7) }
-    // The SHA-256 of those bytes.
-    let sum: [UInt8] = Sum.of(content)
-    var text = ""
-    for start in stride(from: 0, to: 1024, by: 100) {
-      let piece = content[start..<min(start + 100, 1024)]
-      text +=
-        #"{"result":{"remaining_bytes":"\#(1024 - start - piece.count)","blob":"\#(Data(piece).base64EncodedString())"}}"#
-      text += "\n"
-    }
-    text += #"{"result":{"blob":"\#(Data(sum).base64EncodedString())"}}"# + "\n"
-    return (Array(text.utf8), content + sum)
+    return content + Sum.of(content)
   }()
 
   private func feed(_ sink: SnapshotSink, _ bytes: [UInt8], _ random: inout Random) -> String? {
@@ -98,7 +88,7 @@ import Testing
 
   /// The same snapshot as gRPC sends it: one message per piece.
   private static let messages: [UInt8] = {
-    let (content, sum) = (snapshot.content.dropLast(32), snapshot.content.suffix(32))
+    let (content, sum) = (snapshot.dropLast(32), snapshot.suffix(32))
     var bytes: [UInt8] = []
     for start in stride(from: 0, to: 1024, by: 100) {
       let piece = Array(content[start..<min(start + 100, 1024)])
@@ -107,40 +97,38 @@ import Testing
     return bytes + GRPCMessage.framed(ProtobufMessage().with(3, Array(sum)))
   }()
 
-  @Test(arguments: [false, true])
-  func `A snapshot is written unchanged, no matter in which pieces it arrives`(isGRPC: Bool) throws {
+  @Test func `A snapshot is written unchanged, no matter in which pieces it arrives`() throws {
     var random = Random(seed: 2)
     for _ in 0..<50 {
       let file = tmpfile()
       defer { fclose(file) }
-      let sink = SnapshotSink(descriptor: fileno(file), isGRPC: isGRPC, progress: nil)
-      #expect(feed(sink, isGRPC ? Self.messages : Self.snapshot.lines, &random) == nil)
+      let sink = SnapshotSink(descriptor: fileno(file), progress: nil)
+      #expect(feed(sink, Self.messages, &random) == nil)
       #expect(try sink.finish().get().bytes == 1056)
       var written = [UInt8](repeating: 0, count: 2000)
       #expect(pread(fileno(file), &written, 2000, 0) == 1056)
-      #expect(Array(written[..<1056]) == Self.snapshot.content)
+      #expect(Array(written[..<1056]) == Self.snapshot)
     }
   }
 
-  @Test(arguments: [false, true]) func `A damaged snapshot is never accepted`(isGRPC: Bool) {
+  @Test func `A damaged snapshot is never accepted`() {
     var random = Random(seed: 3)
     let target = open("/dev/null", O_WRONLY | O_CLOEXEC)
     defer { close(target) }
     for _ in 0..<EveryTest.inputs(3000) {
-      let damaged = random.damaged(isGRPC ? Self.messages : Self.snapshot.lines)
-      let sink = SnapshotSink(descriptor: target, isGRPC: isGRPC, progress: nil)
+      let damaged = random.damaged(Self.messages)
+      let sink = SnapshotSink(descriptor: target, progress: nil)
       guard feed(sink, damaged, &random) == nil, case .success(let snapshot) = sink.finish() else { continue }
-      // Damage that leaves the content unchanged: in a remaining size, in white space, in the spelling of a key.
-      #expect(snapshot.sha256 == Sum.hexadecimal(Self.snapshot.content.suffix(32)))
+      // Damage that leaves the content unchanged: in a remaining size.
+      #expect(snapshot.sha256 == Sum.hexadecimal(Self.snapshot.suffix(32)))
     }
   }
 
-  @Test func `A line without an end is refused`() {
+  @Test func `A message of more than four megabytes is refused`() {
     let target = open("/dev/null", O_WRONLY | O_CLOEXEC)
     defer { close(target) }
     let sink = SnapshotSink(descriptor: target, progress: nil)
-    let part = [UInt8](repeating: 65, count: 1 << 20)
-    let answers = (0..<6).map { _ in part.withUnsafeBytes { sink.take($0, isCancelled: { false }) } }
-    #expect(answers.contains("the member sent a line of more than 4194304 bytes"))
+    let prefix: [UInt8] = [0, 0, 0x40, 0, 1]
+    #expect(prefix.withUnsafeBytes { sink.take($0, isCancelled: { false }) } != nil)
   }
 }
