@@ -27,7 +27,8 @@ public struct SystemdEtcd: ServiceManager {
     let unit = EtcdUnit(member.host.layout, owner: host.owner)
     let name = EtcdUnit.name
     let restart = HostCommand(
-      ["systemctl", "restart", "--no-block", name], timeoutSeconds: 90, summary: "restart member \(member.host.name)")
+      ["sh", "-c", Self.releaseText + "systemctl restart --no-block \"$1\"", "quorate", name], timeoutSeconds: 90,
+      summary: "restart member \(member.host.name)")
     // The members of a cluster wait for each other, so this does not wait for a single one.
     let start = HostCommand(
       ["systemctl", "start", "--no-block", name], timeoutSeconds: 30, summary: "start member \(member.host.name)")
@@ -70,6 +71,10 @@ public struct SystemdEtcd: ServiceManager {
       ], timeoutSeconds: 60, summary: "forget \(EtcdUnit.name)")
   ]
 
+  /// Keeps the etcd of the unit $1 from hanging when it ends.
+  private static let releaseText = DeadConnections.closingText(
+    of: "$(systemctl show --property=MainPID --value \"$1\")")
+
   /// Stops the unit $1, if it exists: systemd waits until its last process has ended. etcd gives its connections and
   /// the transfer of leadership 7 seconds each. One that is still there after 25 seconds hangs, and is killed: what
   /// it has acknowledged is on the disk.
@@ -79,7 +84,8 @@ public struct SystemdEtcd: ServiceManager {
 
   private static func stop(_ member: MemberContext) -> HostCommand {
     HostCommand(
-      ["sh", "-c", stopText, "quorate", EtcdUnit.name], timeoutSeconds: 120, summary: "stop member \(member.host.name)")
+      ["sh", "-c", releaseText + stopText, "quorate", EtcdUnit.name], timeoutSeconds: 120,
+      summary: "stop member \(member.host.name)")
   }
 
   private static func activation(_ unit: EtcdUnit, _ host: EtcdHost, _ member: MemberContext, isEnabled: Bool)

@@ -1,5 +1,6 @@
 internal import QuorateContracts
 internal import QuorateKubeadm
+internal import QuorateSystemd
 
 /// The member's static pod on its host: which one runs, and how it is started, stopped and restarted. The kubelet
 /// runs the manifests in its folder, so each of these moves the manifest; no process is ever signalled.
@@ -78,6 +79,11 @@ struct MemberPod {
 
   private static let etcdText = searchText(name: "$3", folder: "$4")
 
+  /// Keeps the etcd with this name and data folder from hanging when it ends.
+  static func releaseText(name: String, folder: String) -> String {
+    DeadConnections.closingText(of: "$(\(searchText(name: name, folder: folder)) | cut -d / -f 3)")
+  }
+
   /// Moves the manifest ($1) to $2 and waits until neither etcd runs ($3, $4) nor any process is left in a static pod: a
   /// container that is just being started again by the kubelet has its sandbox still. This kubelet runs no other pod. A
   /// static pod's UID has 32 hexadecimal digits, that of an API server's pod has dashes too. Beside a kubelet that does not
@@ -118,8 +124,10 @@ struct MemberPod {
 
   private func command(_ text: String, summary: String) -> HostCommand {
     HostCommand(
-      ["sh", "-c", text, "quorate", layout.staticPodManifest, layout.parkedManifest, host.name, layout.dataFolder],
-      timeoutSeconds: 150, summary: summary)
+      [
+        "sh", "-c", Self.releaseText(name: "$3", folder: "$4") + text, "quorate", layout.staticPodManifest,
+        layout.parkedManifest, host.name, layout.dataFolder,
+      ], timeoutSeconds: 150, summary: summary)
   }
 
   // MARK: which pod runs

@@ -29,7 +29,10 @@ enum PodBackOff {
     + "[ \"$(date +%s)\" -lt \"$end\" ] || exit 0; sleep 0.1 2>/dev/null || sleep 1; now=$(pods \"$1\"); done; "
 
   /// For a manifest that was just replaced.
-  static let skipAfterChange = HostCommand(
-    ["sh", "-c", awaitText + restartText, "quorate", "/proc"], timeoutSeconds: 120,
-    summary: "restart kubelet once the old pod has ended, so that it starts the new one at once")
+  static func skipAfterChange(on host: HostSpec) -> HostCommand {
+    let text = MemberPod.releaseText(name: "$2", folder: "$3") + awaitText + restartText
+    return HostCommand(
+      ["sh", "-c", text, "quorate", "/proc", host.name, host.layout.dataFolder], timeoutSeconds: 120,
+      summary: "restart kubelet once the old pod has ended, so that it starts the new one at once")
+  }
 }

@@ -55,7 +55,7 @@ public struct SystemdKubelet: ServiceManager {
     reply.needsActivation = Self.needsActivation(unit: unit, process: host.process, files: files)
     reply.watchPause = Self.watchPause
     if version >= PodBackOff.firstVersion {
-      reply.restart = [PodBackOff.skipAfterChange]
+      reply.restart = [PodBackOff.skipAfterChange(on: member.host)]
       reply.restartUnchanged.append(PodBackOff.skip)
     }
     reply.runtimeEndpoint = host.runtime?.endpoint
