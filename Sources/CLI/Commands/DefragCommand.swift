@@ -10,6 +10,9 @@ struct DefragCommand: AsyncParsableCommand {
       leader comes last, after transferring leadership. It also works while an alarm is active, because that is how \
       space is freed. Dead members are skipped. If no further member may fail, the cluster stops during each \
       defragmentation, and --accept-downtime is needed.
+
+      Requests to a running member wait until it is done. So a member with more than 32 MiB in use is stopped, \
+      defragmented offline, and started again, while its clients use the others.
       """)
 
   @Argument(help: "The members. The default is all of them.")
@@ -17,6 +20,16 @@ struct DefragCommand: AsyncParsableCommand {
 
   @Flag(name: .long, help: "First drop the history of all keys, which frees the space that it uses.")
   var compact = false
+
+  enum Way: EnumerableFlag {
+    case offline, online
+
+    static func help(for way: Way) -> ArgumentHelp? {
+      way == .offline ? "Stop each member for it, however small its database is." : "Keep every member running."
+    }
+  }
+
+  @Flag var way: Way?
 
   @OptionGroup var configuration: ConfigurationOptions
   @OptionGroup var connection: ConnectionOptions
@@ -27,8 +40,11 @@ struct DefragCommand: AsyncParsableCommand {
     let console = outputOptions.console
     console.begin("defrag")
     let (spec, loaded) = try configuration.load(console)
+    let request: PlanRequest =
+      way.map { .defragmenting(names, compacting: compact, offline: $0 == .offline) }
+      ?? .defragment(names, compacting: compact)
     try await PlanApplication.carryOut(
-      "defrag", .defragment(names, compacting: compact), spec: spec, loaded: loaded, console: console,
+      "defrag", request, spec: spec, loaded: loaded, console: console,
       connection: connection, execution: execution, next: "quorate status\(configuration.arguments)")
   }
 }

@@ -8,8 +8,9 @@ extension PlanExecution {
     settings.report(.hostStarted(stage, host: host.host))
     var own = HostResult()
     var known = slots
-    // What comes before the first call to etcd leaves nothing in the cluster to take back.
-    var hasCalled = false
+    // If the steps call etcd, what comes before the first call leaves nothing in the cluster to take back.
+    var needsUndo = false
+    let callsEtcd = host.steps.contains { if case .etcd = $0 { true } else { false } }
     var isUntouched = true
     var isAfterCommand = false
     for segment in host.segments {
@@ -17,12 +18,12 @@ extension PlanExecution {
         isAfterCommand = false
         if var failure = await closedSince(host, in: stage) {
           settings.report(.hostFailed(stage, host: host.host, why: failure.why))
-          if hasCalled { await undo(host, stage, &failure) }
+          if needsUndo { await undo(host, stage, &failure) }
           return .failure(failure)
         }
       }
       if segment.isCommand { isAfterCommand = true }
-      if case .call = segment { hasCalled = true }
+      if case .call = segment { needsUndo = true } else if !callsEtcd, segment.mayStopMember { needsUndo = true }
       // What a command wrote at this host's turn is more to the later ones there than what it wrote at another's.
       let written = own.outputs.map { StageOutcomes.variable(output: $0.value, of: $0.key) }
       switch await runSegment(segment.knowing(written), of: host.host, stage, known) {
@@ -37,7 +38,7 @@ extension PlanExecution {
           failure.code = "operator.not-begun"
         }
         settings.report(.hostFailed(stage, host: host.host, why: failure.why))
-        if hasCalled { await undo(host, stage, &failure) }
+        if needsUndo { await undo(host, stage, &failure) }
         return .failure(failure)
       }
     }

@@ -1,4 +1,4 @@
-/// The part of a restore that runs on a host (`restore.sh`).
+/// What is done on a host with etcd's own tools (`restore.sh`): restoring, and defragmenting a stopped member.
 package enum RestoreScript {
   /// Its text, as it is written to a host.
   static let bytes = PackageResources.restore_sh
@@ -18,9 +18,16 @@ package enum RestoreScript {
   static func looking(
     _ verb: String, _ layout: HostLayout, _ arguments: [String] = [], timeoutSeconds: Int = 60
   ) -> HostCommand {
+    command(verb, layout, arguments, timeoutSeconds: timeoutSeconds, summary: "\(verb) at \(layout.dataFolder)")
+  }
+
+  /// Runs a verb that belongs to no restore, in the same way.
+  static func command(
+    _ verb: String, _ layout: HostLayout, _ arguments: [String], timeoutSeconds: Int, summary: String
+  ) -> HostCommand {
     HostCommand(
-      inline.words + [verb, layout.dataFolder, "00000000"] + arguments,
-      timeoutSeconds: timeoutSeconds, summary: "\(verb) at \(layout.dataFolder)")
+      inline.words + [verb, layout.dataFolder, "00000000"] + arguments, timeoutSeconds: timeoutSeconds, summary: summary
+    )
   }
 
   private static let inline = InlineScript(bytes)

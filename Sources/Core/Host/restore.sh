@@ -7,6 +7,7 @@
 #     quorate-swapped-ID      exists while DATA/member is the restored data
 #     member.undone-ID        the restored data, after the restore was undone
 #     quorate-restore-ID.copy a copy of DATA/member that runs alone, to take a snapshot of it
+#     quorate-defrag          the database while "defragment", which is no part of a restore, works on it
 # Each verb can be repeated, and continues where it was interrupted. "look" and "tool" change nothing.
 #
 # shellcheck disable=SC2016
@@ -117,7 +118,36 @@ newest_records='
     if (3 in newest) print "state" newest[3]
   }'
 
+# Whether an etcd has a file open.
+is_open() {
+  # shellcheck disable=SC2013 # these paths have no spaces
+  for process in $(grep -l -s -x etcd /proc/[0-9]*/comm); do
+    for descriptor in "${process%/*}"/fd/*; do
+      # shellcheck disable=SC3013 # dash and BusyBox have -ef too
+      [ ! "$descriptor" -ef "$1" ] || return 0
+    done
+  done
+  return 1
+}
+
 case $verb in
+defragment) # IMAGE MINOR: defragments the database of a stopped member, which keeps its file until the new one is whole
+  image=$1 minor=$2 database=$data/member/snap/db work=$data/quorate-defrag
+  find_tool
+  ! is_open "$database" || die "etcd still has $database open"
+  trap 'rm -rf -- "$work"' EXIT
+  trap 'exit 1' HUP INT TERM
+  rm -rf -- "$work"
+  # The tool replaces the file that it is given, so it gets another name of it.
+  { mkdir -m 700 -- "$work" && mkdir -p -- "$work/member/snap" && ln -- "$database" "$work/member/snap/db"; } ||
+    die "cannot make $work"
+  said=$(run "$tool" defrag --data-dir "$work" 2>&1) || die "$tool says: $(printf '%s\n' "$said" | tail -n 3)"
+  set -- "$work/member/snap/db"
+  { chown -h --reference="$database" -- "$1" && sync -- "$1"; } || die "cannot write $1"
+  # If the run was killed, another one may have started the member. It would go on writing to the replaced file.
+  ! is_open "$database" || die "something started the member in the meantime"
+  { mv -f -T -- "$1" "$database" && sync -- "${database%/*}"; } || die "cannot place $database"
+  ;;
 look) # prints the data's size in KiB, which cluster it belongs to, and how far its log is known to be committed
   [ -d "$data/member" ] || die "there is no data in $data"
   echo "size $(du -sk -- "$data/member" | cut -f 1)"

@@ -60,10 +60,20 @@ extension ExplanationSubject {
       for that time. The member keeps running without it.
       fix: If the warning says that the kubelet may kill the member, stop the kubelet on that host until it is done.
 
+      defrag.online
+      The member cannot be stopped and defragmented offline: its host lacks etcdutl, or the member would not start again
+      exactly as it runs now. It can be defragmented while it runs, but requests to it wait until it is done.
+      fix: Install etcdutl there, or run `quorate apply` first. Or defragment when few clients write.
+
       defrag.room
       There is too little space next to the data. Defragmenting writes a new database before it removes the old one.
       fix: Make room on that disk, or name the other members: `quorate defrag NAME`.
       Delete nothing in the data folder's `member`.
+
+      defrag.version
+      Before 3.4.38, 3.5.23 and 3.6.5, a running member can corrupt its data if the leader sends it a raft snapshot while
+      it is defragmented. The leader does that only if the member is far behind.
+      fix: Upgrade etcd, or run `quorate defrag --offline`.
 
       gate.blind
       Certificates have expired, and the cluster is down because of it. So its health cannot be checked first, and all

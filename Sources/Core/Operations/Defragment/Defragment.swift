@@ -4,6 +4,10 @@ struct Defragment: Operation {
   var hosts: [String]
   /// Whether the history is dropped before: what only it needs is space that can be given back.
   var compacting: Bool
+  /// Whether members are stopped for it; nil: those with a large database, if they can be.
+  var isOffline: Bool?
+  /// What the hosts whose members are to be stopped have said, by name.
+  var tools: [String: OfflineDefragmentation.Tool] = [:]
 
   static let goal = Goal.defragment
 
@@ -28,5 +32,18 @@ struct Defragment: Operation {
     AlarmClearing(input: cluster).relevance(of: finding)
   }
 
+  func completed(by run: ClusterRun, _ cluster: inout PlanInput) async throws -> any Operation {
+    var request = self
+    request.tools = await OfflineDefragmentation(input: cluster, request: self).tools(by: run.assessment)
+    return request
+  }
+
   func plan(for cluster: PlanInput) -> Plan { DefragmentPlanner(input: cluster, request: self).plan() }
+}
+
+extension PlanRequest {
+  /// Like ``defragment(_:compacting:)``, but the size of a database does not decide whether its member is stopped.
+  package static func defragmenting(_ hosts: [String], compacting: Bool, offline: Bool) -> PlanRequest {
+    .other(OperationRequest(Defragment(hosts: hosts, compacting: compacting, isOffline: offline)))
+  }
 }

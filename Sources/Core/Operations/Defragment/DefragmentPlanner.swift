@@ -58,10 +58,9 @@ struct DefragmentPlanner {
           why: "reads at an older revision, and watches that start there, get an error; every key keeps its value"))
     }
     if !ordered.isEmpty { findings += clearing.interruption }
+    let turns = ordered.map { offline($0.host, findings: &findings) ?? online($0.host, facts, findings: &findings) }
     stages.append(
-      Stage(
-        id: .defragmenting, after: stages.map(\.id), rollout: .oneAtATime(gate: clearing.gate),
-        hosts: ordered.map { defragmentation(of: $0.host, facts, findings: &findings) }))
+      Stage(id: .defragmenting, after: stages.map(\.id), rollout: .oneAtATime(gate: clearing.gate), hosts: turns))
     for member in ordered {
       guard let status = member.host.status else { continue }
       // How much is in use once the history is dropped is not known yet.
@@ -78,11 +77,44 @@ struct DefragmentPlanner {
     return input.plan(for: Defragment.goal, stages, findings: findings)
   }
 
-  /// What a member does, and before it what keeps the kubelet from ending it meanwhile: while it works, etcd answers nothing,
-  /// its health page neither.
-  private func defragmentation(
-    of member: MemberObservation, _ facts: ClusterFacts, findings: inout [Finding]
-  ) -> HostSteps {
+  /// The steps of a member that is stopped for it; nil if it keeps running.
+  private func offline(_ member: MemberObservation, findings: inout [Finding]) -> HostSteps? {
+    let way = OfflineDefragmentation(input: input, request: request)
+    guard way.isWanted(for: member), let host = input.hosts.first(where: { $0.host.name == member.host }) else {
+      return nil
+    }
+    guard let obstacle = way.obstacle(on: host) else {
+      return way.steps(on: host, bytesInUse: member.status?.databaseSizeInUse ?? 0)
+    }
+    let isAskedFor = request.isOffline == true
+    findings.append(
+      Finding(
+        isAskedFor ? .error : .warning, code: "defrag.online", host: member.host,
+        what: "the member cannot be defragmented offline" + (isAskedFor ? "" : ", so its clients will wait for it"),
+        why: obstacle.why, fix: obstacle.fix + (isAskedFor ? "; or leave out --offline" : "")))
+    return nil
+  }
+
+  /// The warning for a version that is not safe to defragment while it runs (etcd's CHANGELOG-3.4, -3.5 and -3.6).
+  private func corruptionRisk(of member: MemberObservation) -> [Finding] {
+    guard let version = member.version.flatMap({ Version($0) }),
+      let fixed = [Version(3, 4, 38), Version(3, 5, 23), Version(3, 6, 5)].first(where: {
+        $0.minorText == version.minorText && version < $0
+      })
+    else { return [] }
+    return [
+      Finding(
+        .warning, code: "defrag.version", host: member.host,
+        what: "etcd \(version) can corrupt its data if a raft snapshot arrives while it is defragmented online",
+        why: "the leader sends one only to a member that is far behind; etcd \(fixed) has the fix",
+        fix: "to rule it out, upgrade etcd, or add --offline")
+    ]
+  }
+
+  /// The steps of a member that keeps running, and before them what keeps the kubelet from ending it meanwhile: while it
+  /// works, etcd answers nothing, its health page neither.
+  private func online(_ member: MemberObservation, _ facts: ClusterFacts, findings: inout [Finding]) -> HostSteps {
+    if request.isOffline != true { findings += corruptionRisk(of: member) }
     let plain = HostSteps(host: member.host, steps: [.etcd(.defragment)])
     guard let host = input.hosts.first(where: { $0.host.name == member.host }), let status = member.status,
       let manifest = host.existing.manifest.lazy.compactMap({ host.seen($0.path).text }).first,
