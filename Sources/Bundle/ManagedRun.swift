@@ -80,7 +80,7 @@ struct ManagedRun {
   func judge(_ plan: Plan, of request: PlanRequest, _ state: ClusterProblem.State) async throws -> ClusterHealth {
     guard plan.looksAtHealth else { return await run.health(in: try await run.survey()).health }
     // After changes, the members' data is compared too.
-    let survey = try await run.survey(comparingHashes: state == .unhealthy)
+    let survey = try await run.survey(comparingHashes: state == .unhealthy && !plan.comparesHashes)
     let health = await run.health(in: survey, patience: .seconds(60)).health
     guard health.isHealthy else { throw ClusterProblem(state, health.findings) }
     let plane = try await run.controlPlane(in: survey, patience: .seconds(plan.isEmpty ? 5 : 90))

@@ -13,7 +13,8 @@ extension EtcdClient {
     do {
       // HashKVRequest { int64 revision = 1 }
       answer = try await unary(
-        call, "Maintenance/HashKV", ProtobufMessage().with(1, signed: revision), timeoutSeconds: max(timeoutSeconds, 30)
+        call, "Maintenance/HashKV", ProtobufMessage().with(1, signed: revision),
+        timeoutSeconds: max(timeoutSeconds, 120)
       )
     } catch { throw await explained(error) }
     do { return try EtcdMessages.hashKV(answer, asked: revision) } catch { throw notUnderstood(error, call) }

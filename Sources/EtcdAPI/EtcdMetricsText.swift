@@ -4,10 +4,13 @@ public enum EtcdMetricsText {
   /// value.
   public static func read(_ body: [UInt8]) -> EtcdMetrics {
     var metrics = EtcdMetrics()
-    for line in body.split(whereSeparator: { $0 == UInt8(ascii: "\n") }) where line.starts(with: etcd) {
-      if let sample = Sample(line) { take(sample, into: &metrics) }
-    }
+    for sample in samples(body) { take(sample, into: &metrics) }
     return metrics
+  }
+
+  /// The samples of etcd's own series.
+  static func samples(_ body: [UInt8]) -> [Sample] {
+    body.split(separator: UInt8(ascii: "\n")).filter { $0.starts(with: etcd) }.compactMap { Sample($0) }
   }
 
   private static let etcd = Array("etcd_".utf8)
@@ -38,7 +41,7 @@ public enum EtcdMetricsText {
 }
 
 /// One line of the format: `name{label="value",…} number [timestamp]`.
-private struct Sample {
+struct Sample {
   var name: String
   var labels: [String: String] = [:]
   var value: Double

@@ -3,10 +3,30 @@ extension ClusterObservation {
   /// `server/storage/mvcc/kvstore.go`).
   package var isUnwritten: Bool { members.allSatisfy { $0.status?.revision == 1 } }
 
+  /// Whether clients would notice that a member hashes its database: its writes wait meanwhile, about a second for a
+  /// gigabyte.
+  package var isSlowToHash: Bool { members.contains { ($0.status?.databaseSizeInUse ?? 0) > 16 << 20 } }
+
+  /// This observation with the hashes that the members stored when they compacted a revision (``Compactions``);
+  /// unchanged if one of them has none.
+  package func hashed(by clients: [String: any EtcdAccess], storedAt revision: Int64) async -> ClusterObservation {
+    var observation = self
+    for (index, member) in members.enumerated() {
+      guard let client = clients[member.host] else { continue }
+      // A stored hash names the compaction before. This member had to compute one, so the others are spared.
+      guard let hash = try? await client.hashKV(revision: revision), hash.compactRevision != revision else {
+        return self
+      }
+      observation.members[index].hash = hash
+    }
+    return observation
+  }
+
   /// This observation with the hash of every member, all at one revision: the lowest that any of them has.
   ///
   /// If there is a compaction between two answers, they cannot be compared, and all members are asked again, at most
-  /// twice. If a member does not answer, its hash stays unknown.
+  /// twice. If a member does not answer, its hash stays unknown. Large databases are hashed one member at a time,
+  /// because a member's writes wait meanwhile.
   ///
   /// - Parameter clients: A client for each host's member, by host name.
   public func hashed(by clients: [String: any EtcdAccess]) async -> ClusterObservation {
@@ -27,20 +47,25 @@ extension ClusterObservation {
           Array(await Self.answers(of: clients) { try? await $0.status().revision }.values)
         }
       guard let revision = revisions.min() else { return observation }
-      var answers = await Self.answers(of: clients) { await HashAnswer($0, revision: revision) }
+      var answers = await self.hashes(of: clients, at: revision)
       // If all history is compacted, older versions refuse the newest revision when asked by its number, but give its
       // hash if no number is given (etcd#14457).
-      if answers.values.contains(.compacted) {
-        answers = await Self.answers(of: clients) { await HashAnswer($0, revision: 0) }
-      }
+      if answers.values.contains(.compacted) { answers = await self.hashes(of: clients, at: 0) }
       let hashes = answers.compactMapValues(\.hash)
       for index in observation.members.indices {
         observation.members[index].hash = hashes[observation.members[index].host]
       }
       let isOne = Set(hashes.values.map { [$0.compactRevision, $0.revision] }).count <= 1
-      if isOne, hashes.count == revisions.count { break }
+      if isOne, hashes.count == revisions.count || isSlowToHash { break }
     }
     return observation
+  }
+
+  private func hashes(of clients: [String: any EtcdAccess], at revision: Int64) async -> [String: HashAnswer] {
+    guard isSlowToHash else { return await Self.answers(of: clients) { await HashAnswer($0, revision: revision) } }
+    var answers: [String: HashAnswer] = [:]
+    for (host, client) in clients { answers[host] = await HashAnswer(client, revision: revision) }
+    return answers
   }
 
   /// A member's answer when asked for its hash.

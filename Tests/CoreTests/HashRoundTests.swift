@@ -26,9 +26,12 @@ import Testing
     let id: EtcdID
     let revision: Int64
     let compacted: Int64
+    /// Whether it hashes the very revision that was compacted, as newer versions do.
+    let hashesCompacted: Bool
     let asked = Mutex<[Int64]>([])
 
-    init(_ id: UInt64, revision: Int64, compacted: Int64 = -1) {
+    init(_ id: UInt64, revision: Int64, compacted: Int64 = -1, hashesCompacted: Bool = false) {
+      self.hashesCompacted = hashesCompacted
       (self.id, self.revision, self.compacted) = (ObservedClusters.id(id), revision, compacted)
     }
 
@@ -42,7 +45,7 @@ import Testing
 
     func hashKV(revision: Int64) async throws(EtcdError) -> EtcdHash {
       asked.withLock { $0.append(revision) }
-      if revision > 0, revision <= compacted {
+      if revision > 0, revision < compacted || revision == compacted && !hashesCompacted {
         let message = "etcdserver: mvcc: required revision has been compacted"
         throw EtcdError(
           .refused, member: "m", call: "hashkv", why: message, refusal: EtcdRefusal(code: 11, message: message))
@@ -107,6 +110,42 @@ import Testing
     ]
     #expect(HashComparison(await observation.hashed(by: members)) == .equal(hash: 7, revision: 20))
     #expect(members["infra0"]?.asked.withLock { $0 } == [20, 0])
+  }
+
+  @Test func `If a member had to compute a hash that it should have stored, no other member is asked`() async {
+    let members = ["infra0": Hashed(1, revision: 20), "infra1": Hashed(2, revision: 20)]
+    #expect(HashComparison(await observation.hashed(by: members, storedAt: 15)) == .equal(hash: 7, revision: 15))
+    let restarted = [
+      "infra0": Hashed(1, revision: 20, compacted: 15, hashesCompacted: true), "infra1": Hashed(2, revision: 20),
+    ]
+    #expect(await observation.hashed(by: restarted, storedAt: 15) == observation)
+    #expect(restarted["infra1"]?.asked.withLock { $0 } == [])
+  }
+
+  /// The series as etcd 3.5.16, 3.6.14 and 3.7.1 write them.
+  private func compactions(of version: String = "3.5.16", requested: Int, indexed: Int, finished: Int) -> Compactions {
+    let text = """
+      etcd_debugging_mvcc_compact_revision 1.000001307e+09
+      etcd_debugging_mvcc_db_compaction_total_duration_milliseconds_count \(finished)
+      etcd_debugging_mvcc_index_compaction_pause_duration_milliseconds_sum \(223 * indexed)
+      etcd_debugging_mvcc_index_compaction_pause_duration_milliseconds_count \(indexed)
+      etcd_server_apply_duration_seconds_count{op="Compaction",success="true",version="v3"} \(requested)
+      etcd_server_apply_duration_seconds_count{op="Put",success="true",version="v3"} 900
+      etcd_server_version{server_version="\(version)"} 1
+      """
+    return Compactions(metrics: Array(text.utf8))
+  }
+
+  @Test func `A member has a stored hash only after a compaction that it has run from start to end`() {
+    let done = compactions(requested: 2, indexed: 2, finished: 2)
+    #expect(done.hasStoredHash && done.revision == 1_000_001_307 && done.doubt == nil)
+    // Restarted; resumed after a restart; under way; too old.
+    #expect(!compactions(requested: 0, indexed: 0, finished: 0).hasStoredHash)
+    #expect(!compactions(requested: 0, indexed: 1, finished: 1).hasStoredHash)
+    #expect(!compactions(requested: 2, indexed: 2, finished: 1).hasStoredHash)
+    #expect(!compactions(of: "3.5.4", requested: 2, indexed: 2, finished: 2).hasStoredHash)
+    // Refused, or still busy with the index.
+    #expect(compactions(requested: 2, indexed: 1, finished: 1).doubt == .milliseconds(446))
   }
 
   @Test func `A client written before a call was added says that it does not offer it`() async {

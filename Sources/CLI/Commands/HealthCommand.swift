@@ -12,6 +12,14 @@ struct HealthCommand: AsyncParsableCommand {
       older than you allow, here or under `backups` in the configuration, it exits with 2.
       """)
 
+  @Flag(
+    name: .long,
+    help: """
+      Have each member hash its data now, one at a time. Its writes wait meanwhile. Without this, large databases are \
+      compared by the hashes from their last compaction.
+      """)
+  var freshHashes = false
+
   @OptionGroup var configuration: ConfigurationOptions
   @OptionGroup var connection: ConnectionOptions
   @OptionGroup var outputOptions: OutputOptions
@@ -26,8 +34,8 @@ struct HealthCommand: AsyncParsableCommand {
       let watch = try BackupWatch(backupOptions.store, spec: spec, loaded: loaded)
       async let looked = watch.look()
       let (survey, look, found, plane) = try await driver.withConnections {
-        let survey = try await driver.survey(locking: false, comparingHashes: true)
-        let aligned = await driver.run.aligningHashes(of: survey.cluster(spec))
+        let survey = try await driver.survey(locking: false, comparingHashes: !freshHashes)
+        let aligned = freshHashes ? await driver.run.freshHashes(of: survey.cluster(spec)) : survey.cluster(spec)
         return (
           survey, await driver.run.health(in: survey, aligned), try await driver.run.memberFindings(survey),
           try await driver.run.controlPlane(in: survey)
@@ -60,10 +68,12 @@ struct HealthCommand: AsyncParsableCommand {
       }
       // People read faults at the end, programs the summary.
       let text = ClusterText(console: console)
-      if console.format == .text { text.show(health, comparesHashes: true) }
+      let notCompared = freshHashes ? nil : look.observation.notCompared
+      if console.format == .text { text.show(health, comparesHashes: notCompared == nil) }
       ControlPlaneText(plane: plane, console: console).show()
       backups.show(console)
       driver.tell(survey.findings(health, after: found, spec) + plane.findings + backups.findings)
+      if let notCompared { driver.tell([notCompared]) }
       driver.tell(plane.failures, now: "whether Kubernetes runs there is unknown")
       let failures = survey.failures + plane.relevantFailures
       let isHealthy = health.isHealthy && survey.lostData(spec).isEmpty && plane.isHealthy

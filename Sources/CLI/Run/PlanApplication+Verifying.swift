@@ -8,11 +8,12 @@ extension PlanApplication {
   /// - Returns: The status to end with, nil if all is well; and what to say at the end.
   /// - Throws: `CancellationError` if it was cancelled, before reporting what it could not see.
   func verify(_ plan: Plan) async throws -> (status: ExitCode?, text: String) {
-    var again = try await driver.run.survey(comparingHashes: plan.looksAtHealth && !plan.foundsCluster)
+    let comparesHashes = plan.looksAtHealth && !plan.foundsCluster && !plan.comparesHashes
+    var again = try await driver.run.survey(comparingHashes: comparesHashes)
     if let status = lostSight(again, plan) { return (status, "") }
     // Wait as the gate does: a member that has just lost its leader does not mean that a step failed.
     if plan.looksAtHealth, await driver.run.health(in: again, patience: .seconds(60)).hasWaited {
-      again = try await driver.run.survey(comparingHashes: true)
+      again = try await driver.run.survey(comparingHashes: comparesHashes)
       if let status = lostSight(again, plan) { return (status, "") }
     }
     var rest = try await driver.plan(request.afterwards, selection, survey: again)
@@ -51,10 +52,9 @@ extension PlanApplication {
       let left = rest.leftOut.isEmpty ? "" : " " + PlanText.leftOutText(rest)
       return (nil, changed + left)
     }
-    // If clients write meanwhile, hashes can be compared at a revision that all members have. A new cluster has no keys
-    // to compare, unless a client has already written some.
+    // A new cluster has no keys to compare, unless a client has already written some.
     let seen = again.cluster(plan.spec)
-    let aligned = plan.foundsCluster && seen.isUnwritten ? seen : await driver.run.aligningHashes(of: seen)
+    let aligned = plan.foundsCluster && !seen.isUnwritten ? await driver.run.aligningHashes(of: seen) : seen
     let health = await driver.run.health(in: again, aligned).health
     try Task.checkCancellation()
     let missing = plan.spec.hosts.map(\.name).filter { again.observed[$0] == nil }

@@ -10,7 +10,7 @@ extension ClusterRun {
     public var versionFindings: [Finding] = []
     /// What was asked from this side because the host itself could not ask.
     var askedFromHere: [String: MemberObservation] = [:]
-    /// Hashes that can be compared, by host, if those of the survey could not be.
+    /// The members' hashes, by host, if they were asked for.
     var hashes: [String: EtcdHash] = [:]
     /// The control plane; nil until it was looked at (``ClusterRun/lookingAtControlPlane(_:for:)``).
     package internal(set) var controlPlane: ControlPlane?
@@ -79,7 +79,7 @@ extension Finding {
 extension ClusterAssessment {
   /// Looks at all connected hosts at once, each in one command.
   ///
-  /// - Parameter comparingHashes: Whether each member is asked for the hash of its store, which reads all of it.
+  /// - Parameter comparingHashes: Whether the members are asked for their hashes, if no client has to wait for that.
   /// - Throws: ``PluginError`` when a plugin cannot say what it must know.
   func survey(comparingHashes: Bool) async throws(PluginError) -> ClusterRun.SurveyResult {
     var surveys: [String: Survey] = [:]
@@ -92,7 +92,7 @@ extension ClusterAssessment {
       let probes =
         CoreProbes.probes(for: host)
         + HostNetwork.probes(for: host, among: settings.spec.hosts)
-        + asked + asked.foldersOfFiles + (comparingHashes ? EtcdSurvey.hashProbes(for: host) : [])
+        + asked + asked.foldersOfFiles
       let use = host == all.first ? [KubernetesUse.probe(of: host)] : []
       surveys[host.name] = Survey(probes + use, versionsIn: host.layout.lockFile.parentFolder)
     }

@@ -174,6 +174,14 @@ extension PlanExecution {
     }
     guard common >= revision else { return .again("a member has revision \(common), not \(revision)") }
     if let denial = facts.observation.denied?.denial { return .refused(denial.why, fix: denial.fix) }
+    let outcome = await comparison.outcome { await compareHashes(facts) }
+    guard case .done = outcome else { return outcome }
+    return .done(facts.member(on: host).map { record(of: host, $0, facts) } ?? SlotValues())
+  }
+
+  private func compareHashes(_ facts: ClusterFacts) async -> Attempt {
+    // A single member has none to differ from.
+    guard plan.spec.hosts.count > 1 else { return .done }
     var clients: [String: any EtcdAccess] = [:]
     for host in plan.spec.hosts {
       do {
@@ -188,14 +196,12 @@ extension PlanExecution {
     let observation = await ClusterObservation(members: members).hashed(by: clients)
     for client in clients.values { await client.close() }
     switch HashComparison(observation) {
-    case .equal: break
+    case .equal: return .done
     case .different(let revision, _):
       return .refused(
         "their hashes differ at revision \(revision)", fix: "restore again, or undo it: quorate restore --undo")
-    // A single member has none to differ from.
-    case .notComparable(let why): if plan.spec.hosts.count > 1 { return .again(why) }
+    case .notComparable(let why): return .again(why)
     }
-    return .done(facts.member(on: host).map { record(of: host, $0, facts) } ?? SlotValues())
   }
 
   /// Takes a snapshot of one member after the other, until one is whole.

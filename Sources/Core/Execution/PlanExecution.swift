@@ -8,6 +8,8 @@ struct PlanExecution: Sendable {
   var overrides: [Stage.ID: StageOverride] = [:]
   /// What the user should know that keeps nothing from being done.
   let warnings = RunWarnings()
+  /// Whether the restored members have the same data.
+  let comparison = SharedAttempt()
 
   /// What can be found out of the cluster meanwhile.
   var assessment: ClusterAssessment { ClusterAssessment(settings: settings, sessions: sessions) }

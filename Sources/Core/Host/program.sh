@@ -522,7 +522,7 @@ END
     [ "$(stat -c %s -- "$2.partial")" = "$1" ] || { rm -f -- "$2.partial"; failed "cannot write $2: the transfer was incomplete"; }
     sealed && [ "$(tail -c 32 -- "$2.partial" | od -An -v -tx1 | tr -d ' \n')" = "$3" ] ||
       { rm -f -- "$2.partial"; failed "cannot write $2: it is not the snapshot that was checked"; }
-    sync -d -- "$2.partial" || failed "cannot sync $2"
+    # No sync: the restore copies the file, checks its sum and deletes it, and a run that is interrupted sends it again.
     mv -f -T -- "$2.partial" "$2" || failed "cannot place $2"
     reply ok
     ;;

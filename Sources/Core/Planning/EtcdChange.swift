@@ -85,3 +85,10 @@ public enum EtcdChange: Sendable, Codable, Hashable {
     }
   }
 }
+
+extension Plan {
+  /// Whether it compares the members' hashes itself, so that the last look need not.
+  package var comparesHashes: Bool {
+    stages.flatMap(\.hosts).flatMap(\.steps).contains { if case .etcd(.compare) = $0 { true } else { false } }
+  }
+}

@@ -17,13 +17,22 @@ extension ClusterRun {
     await assessment.ask(members)
   }
 
-  /// Asks every member for its hash up to one revision that all of them have, by gRPC from this side, if those that are
-  /// known say nothing: their newest revisions differ, or etcd is too old to give one to the host.
+  /// Asks every member for its hash at one revision, if those that are known say nothing. No client has to wait for it:
+  /// for a large database, members give the hashes that they stored at their last compaction, or none.
   ///
   /// - Parameter observation: What a survey saw. One with `comparingHashes` has already asked, if that helps.
   /// - Returns: The same, with comparable hashes if the members allow it.
   public func aligningHashes(of observation: ClusterObservation) async -> ClusterObservation {
     await assessment.aligningHashes(of: observation)
+  }
+
+  /// Has every member hash its data as it is now, however large it is. A member's writes wait meanwhile, so large
+  /// databases are hashed one member at a time.
+  ///
+  /// - Parameter observation: What a survey saw.
+  /// - Returns: The same, with comparable hashes if the members allow it.
+  public func freshHashes(of observation: ClusterObservation) async -> ClusterObservation {
+    await assessment.freshHashes(of: observation)
   }
 
   /// Judges the cluster that a survey saw. A cluster that is well costs nothing more.

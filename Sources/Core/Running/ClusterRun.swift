@@ -181,7 +181,7 @@ public actor ClusterRun {
   /// Surveys all connected hosts at once, each with one command that changes nothing. If the configuration has no
   /// Kubernetes version, the hosts' kubeadm are asked first, with a separate command.
   ///
-  /// - Parameter comparingHashes: Whether each member is asked for the hash of its store, which reads all of it.
+  /// - Parameter comparingHashes: Whether the members are asked for their hashes, if no client has to wait for that.
   /// - Throws: ``PluginError`` when a plugin cannot say what it must know.
   public func survey(comparingHashes: Bool = false) async throws(PluginError) -> SurveyResult {
     let versionFindings = await askVersion()
@@ -212,7 +212,8 @@ public actor ClusterRun {
   ///
   /// - Throws: ``PluginError`` when a plugin cannot go on; ``RunFailure`` when a file on this machine cannot be read.
   public func plan(_ request: PlanRequest, survey: SurveyResult) async throws -> Plan {
-    let survey = try await lookingAtControlPlane(survey, for: request)
+    let hashed = await assessment.hashing(survey, for: request.traits.rebuilding)
+    let survey = try await lookingAtControlPlane(hashed, for: request)
     var input = try await PlanPreparation(assessment).inputDespiteSilence(of: survey, for: request)
     input.hasSupply = settings.programSupply != nil
     if request.traits.installsPrograms, !hasInstalled {

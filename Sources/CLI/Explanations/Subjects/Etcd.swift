@@ -155,6 +155,12 @@ extension ExplanationSubject {
       fix: Look again with `quorate health`. If it stays so, check that the hosts reach each other at their peer
       ports.
 
+      etcd.not-compared
+      The members' data was not compared, because clients would have had to wait. A large database is compared by the
+      hashes that etcd 3.5.5 and later store at each compaction. A member has none until its first compaction after a
+      start; Kubernetes compacts every five minutes.
+      fix: Wait for the next compaction, or run `quorate health --fresh-hashes` when few clients write.
+
       etcd.not-etcd
       What answers at this address is not etcd, or is an etcd that does not offer this.
       fix: Check the address and the client port in the configuration.
