@@ -143,10 +143,10 @@ defragment) # IMAGE MINOR: defragments the database of a stopped member, which k
     die "cannot make $work"
   said=$(run "$tool" defrag --data-dir "$work" 2>&1) || die "$tool says: $(printf '%s\n' "$said" | tail -n 3)"
   set -- "$work/member/snap/db"
-  { chown -h --reference="$database" -- "$1" && sync -- "$1"; } || die "cannot write $1"
+  { chown -h --reference="$database" -- "$1" && sync -d -- "$1"; } || die "cannot write $1"
   # If the run was killed, another one may have started the member. It would go on writing to the replaced file.
   ! is_open "$database" || die "something started the member in the meantime"
-  { mv -f -T -- "$1" "$database" && sync -- "${database%/*}"; } || die "cannot place $database"
+  { mv -f -T -- "$1" "$database" && sync -d -- "${database%/*}"; } || die "cannot place $database"
   ;;
 look) # prints the data's size in KiB, which cluster it belongs to, and how far its log is known to be committed
   [ -d "$data/member" ] || die "there is no data in $data"
