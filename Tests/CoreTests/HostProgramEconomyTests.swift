@@ -20,6 +20,13 @@ import Testing
     return endings.map { output(String(decoding: $0.output, as: UTF8.self), status: $0.status) }
   }
 
+  @Test func `Files are synced with -d, without which uutils syncs every file system`() {
+    for script in [PackageResources.program_sh, RestoreScript.bytes] {
+      let calls = String(decoding: script, as: UTF8.self).matches(of: #/(?:  |&& |\|\| |-exec )sync (\S+)/#)
+      #expect(Set(calls.map(\.1)) == ["-d"])
+    }
+  }
+
   @Test(arguments: HostProgramTests.shells)
   func `Several commands answer as each would alone, whatever their words are`(shell: String) async throws {
     let odd = ["a b", "$(exit 9)", "`id`", "'", "\"", "\\", "*", "-n", "", "ä🙂", "\u{1D}", "\u{1C}", "; exit 3", ""]

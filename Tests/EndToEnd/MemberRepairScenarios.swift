@@ -35,6 +35,18 @@ import Testing
     }
   }
 
+  @Test func `A log that cannot be read is not taken for lost, and its member stays`() async throws {
+    try await Laptop.scenario { laptop in
+      try await laptop.found()
+      // A link to itself gives an error even to root, as a failing disk does.
+      let breaking = #"cd "$0"/../../../var/lib/etcd/member && mv wal wal.kept && ln -s wal wal"#
+      try #require(try await laptop.someone.run("sh", "-c", breaking, laptop.quorateFolder(2)).status == 0)
+      let applied = try await laptop.someone.quorate("apply", "--yes")
+      #expect(applied.status == 1 && applied.errorOutput.contains("wal cannot be read"), "\(applied.everything)")
+      #expect(try laptop.keptData(2).isEmpty)
+    }
+  }
+
   @Test(
     .long,
     arguments: ["\"what\":\"remove the member", "as a learner, without a vote", "\"what\":\"give infra2 its vote"])

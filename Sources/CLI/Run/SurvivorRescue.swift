@@ -136,9 +136,17 @@ struct SurvivorRescue {
           why: "their logs were compared: \(better.text), \(own.text)",
           fix: "restore from \(better.host): --from-member \(better.host)")
       ])
-    } else if survivors.count > 1, (try? survivors.best()) != nil {
-      let all = survivors.sorted { ($0.committedIndex ?? 0) > ($1.committedIndex ?? 0) }.map(\.text)
-      console.progress("No member has more of the cluster's data than \(host): \(all.joined(separator: ", ")).")
+    } else if survivors.count > 1 {
+      do throws(RunFailure) {
+        _ = try survivors.best()
+        let all = survivors.sorted { ($0.committedIndex ?? 0) > ($1.committedIndex ?? 0) }.map(\.text)
+        console.progress("No member has more of the cluster's data than \(host): \(all.joined(separator: ", ")).")
+      } catch {
+        driver.tell([
+          Finding(
+            .warning, code: error.code, what: error.what, why: error.why, fix: "check that \(host) is the right one")
+        ])
+      }
     }
     let needed = spec.hosts.count / 2 + 1
     // The member of a reinstalled host cannot be started.

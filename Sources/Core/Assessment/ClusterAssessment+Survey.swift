@@ -119,6 +119,7 @@ extension ClusterAssessment {
     }
     var observed: [String: ObservedHost] = await nodes
     for case .success(let host) in results { observed[host.name] = host }
+    await checkMissingData(in: &observed)
     var result = ClusterRun.SurveyResult(observed: observed, failures: results.failures())
     let silent = hosts.filter { host in observed[host.name].map { EtcdSurvey.isUnanswerable($0.answers) } ?? false }
     let seen = result.observed

@@ -60,6 +60,13 @@ struct Preflight {
         why: "the user \(seen.user ?? "") has no access to it, so the state of the member's data is unknown",
         fix: "give that user the folder and everything in it (chown -R), then run quorate apply")
     }
+    if let error = seen.dataReadError {
+      return Finding(
+        .error, code: "member.data-unreadable", host: host.name, what: "\(host.layout.walFolder) cannot be read",
+        why: "\(error), so the state of the member's data is unknown",
+        fix: "check the disk on the host (dmesg), then run quorate apply. If it is broken for good: quorate member "
+          + "replace \(host.name) NAME=ADDRESS")
+    }
     if let folder = seen.formerDataFolder(host.layout) {
       return Finding(
         .error, code: "member.data-lost", host: host.name,
@@ -111,7 +118,15 @@ struct Preflight {
 
   /// A restore that was interrupted on a host.
   static func unfinishedRestore(_ host: HostSpec, _ seen: ObservedHost) -> Finding? {
-    guard let restore = seen.restore(host.layout) else { return nil }
+    guard let restore = seen.restore(host.layout) else {
+      guard seen.answers.file(host.layout.restoreRecord).kind == .regular else { return nil }
+      return Finding(
+        .error, code: "restore.unfinished", host: host.name,
+        what: "a restore was started here, and its state is unknown",
+        why: "\(host.layout.restoreRecord) is damaged, or a newer version of Quorate wrote it",
+        fix: "use the version that started the restore. If the file is damaged, check which data is in "
+          + "\(host.layout.dataFolder), then move the file away")
+    }
     return Finding(
       .error, code: "restore.unfinished", host: host.name, what: "a restore was started here, but not finished",
       why: "\(host.layout.restoreRecord) says so: revision \(restore.revision), checksum \(restore.sha256.prefix(12))…",

@@ -97,8 +97,8 @@ extension ExplanationSubject {
       the others.
 
       member.data-unreadable
-      The user that Quorate logs in as has no access to the member's data folder.
-      fix: Give that user the folder and everything in it, then run `quorate apply`.
+      The user that Quorate logs in as has no access to the member's data folder, or the disk fails to read it.
+      fix: Give that user the folder and everything in it, or check the disk. Then run `quorate apply`.
 
       member.disk-stalled
       The member runs, but its data disk does not complete writes.
