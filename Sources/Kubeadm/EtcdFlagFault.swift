@@ -24,26 +24,27 @@ package struct EtcdFlagFault: Sendable, Hashable {
   ///   - etcd: The version that is going to start with it; nil: it is not known yet, and a value is fine if any
   ///     version accepts it.
   ///   - running: The version that runs until then. What is proposed must work with it too.
+  ///   - others: The member's other arguments.
   /// - Returns: The fault; nil if there is none.
   package static func of(
-    _ argument: EtcdArgument, for etcd: Version?, running: Version? = nil
+    _ argument: EtcdArgument, for etcd: Version?, running: Version? = nil, besides others: [EtcdArgument] = []
   ) -> EtcdFlagFault? {
     let rows = EtcdFlagTable.byName[argument.name] ?? []
     guard let etcd else {
       guard !rows.isEmpty else {
         return unknown(argument.name, to: "etcd", among: EtcdFlagTable.flags, isCertain: true)
       }
-      return rows.contains { $0.value.accepts(argument.value) } ? nil : wrongValue(argument, rows[rows.count - 1])
+      return valueFault(argument, rows.first { $0.value.accepts(argument.value) } ?? rows[rows.count - 1], for: nil)
     }
     let known = EtcdFlagTable.nearest(to: etcd)
     let isLookedAt = known.minor == etcd.minor && known.major == etcd.major
     let fault: EtcdFlagFault?
     if let row = rows.first(where: { $0.isKnown(to: known) }) {
-      fault = row.value.accepts(argument.value) ? nil : wrongValue(argument, row)
+      fault = valueFault(argument, row, for: known)
     } else if let first = rows.flatMap(\.firstVersions).filter({ $0 > known }).min() {
-      fault = tooNew(argument.name, etcd, first: first, isCertain: known.patch <= EtcdFlagTable.newest(known.minor))
+      fault = tooNew(argument, etcd, first: first, isCertain: known.patch <= EtcdFlagTable.newest(known.minor))
     } else if let last = rows.flatMap(\.firstVersions).max() {
-      fault = gone(argument.name, etcd, after: last, running: running)
+      fault = gone(argument, etcd, after: last, running: running, besides: others)
     } else {
       let candidates = EtcdFlagTable.flags.filter { $0.isKnown(to: known) }
       fault = unknown(
@@ -70,23 +71,42 @@ package struct EtcdFlagFault: Sendable, Hashable {
       fix: near.map { "did you mean `\($0)`?" } ?? "remove it, or write the flag as `etcd --help` shows it")
   }
 
-  private static func tooNew(_ name: String, _ etcd: Version, first: Version, isCertain: Bool) -> EtcdFlagFault {
-    let before = "experimental-" + name
-    let isNamedOtherwise = EtcdFlagTable.knows(before, etcd)
+  private static func tooNew(
+    _ argument: EtcdArgument, _ etcd: Version, first: Version, isCertain: Bool
+  ) -> EtcdFlagFault {
+    let before = "experimental-" + argument.name
+    var fix = "remove it, or use etcd \(first) or later"
+    if EtcdFlagTable.knows(before, etcd) {
+      fix = "write `\(before)`, as it was called before"
+    } else if argument.name == EtcdGates.flag, let flags = flags(insteadOf: EtcdGates(argument.value), for: etcd) {
+      fix = "write \(flags) instead"
+    }
     return EtcdFlagFault(
       isCertain: isCertain, kind: .name,
-      what: "etcd \(etcd) \(isCertain ? "does" : "may") not know the flag `\(name)` yet",
-      why: "it came with \(first); no member would start with it",
-      fix: isNamedOtherwise
-        ? "write `\(before)`, as it was called before" : "remove it, or use etcd \(first) or later")
+      what: "etcd \(etcd) \(isCertain ? "does" : "may") not know the flag `\(argument.name)` yet",
+      why: "it came with \(first); no member would start with it", fix: fix)
   }
 
-  private static func gone(_ name: String, _ etcd: Version, after last: Version, running: Version?) -> EtcdFlagFault {
-    EtcdFlagFault(
-      isCertain: true, kind: .name, what: "etcd \(etcd) no longer has the flag `\(name)`",
-      why: "etcd \(last.minorText) was the last to have it; no member would start with it",
-      fix: successor(of: name, for: [etcd] + [running].compactMap(\.self)).map { "write `\($0)` instead" }
-        ?? "remove it")
+  private static func gone(
+    _ argument: EtcdArgument, _ etcd: Version, after last: Version, running: Version?, besides others: [EtcdArgument]
+  ) -> EtcdFlagFault {
+    var fix = "remove it"
+    if let (flag, value) = successor(of: argument),
+      [etcd, running ?? etcd].allSatisfy({ EtcdFlagTable.knows(flag, $0) })
+    {
+      fix = "write `\(flag)\(value.map { ": \($0)" } ?? "")` instead"
+      if flag == EtcdGates.flag, let value, others.contains(where: { $0.name == flag }) {
+        fix = "remove it, and add `\(value)` to `\(flag)`"
+      }
+    }
+    return EtcdFlagFault(
+      isCertain: true, kind: .name, what: "etcd \(etcd) no longer has the flag `\(argument.name)`",
+      why: "etcd \(last.minorText) was the last to have it; no member would start with it", fix: fix)
+  }
+
+  private static func valueFault(_ argument: EtcdArgument, _ flag: EtcdFlag, for etcd: Version?) -> EtcdFlagFault? {
+    guard flag.value.accepts(argument.value) else { return wrongValue(argument, flag) }
+    return flag.value == .gates ? ofGates(argument.value, for: etcd) : nil
   }
 
   private static func wrongValue(_ argument: EtcdArgument, _ flag: EtcdFlag) -> EtcdFlagFault {
@@ -98,21 +118,27 @@ package struct EtcdFlagFault: Sendable, Hashable {
       fix: flag.value.meant(by: argument.value, unit: unit).map { "write `\($0)`" } ?? "correct the value")
   }
 
-  /// The flag's replacement, if all of these versions know it. Experimental flags lost that prefix or became feature
-  /// gates (etcd `server/features/etcd_features.go`, `ExperimentalFlagToFeatureMap`).
-  private static func successor(of name: String, for versions: [Version]) -> String? {
-    let renamed = ["debug": "log-level: debug", "log-output": "log-outputs", "log-package-levels": "log-level"]
-    let gates = [
-      "stop-grpc-service-on-defrag": "StopGRPCServiceOnDefrag", "initial-corrupt-check": "InitialCorruptCheck",
-      "compact-hash-check-enabled": "CompactHashCheck", "enable-lease-checkpoint": "LeaseCheckpoint",
-      "txn-mode-write-with-shared-buffer": "TxnModeWriteWithSharedBuffer",
-      "enable-lease-checkpoint-persist": "LeaseCheckpointPersist",
-    ]
-    let plain = name.hasPrefix("experimental-") ? String(name.dropFirst(13)) : name
-    let successor = renamed[name] ?? gates[plain].map { "feature-gates: \($0)=true" } ?? plain
-    let flag = String(successor.prefix { $0 != ":" })
-    return flag != name && versions.allSatisfy { EtcdFlagTable.knows(flag, $0) } ? successor : nil
+  /// The flag that replaces an argument, with its value if that is another one. Experimental flags lost that prefix or
+  /// became feature gates.
+  private static func successor(of argument: EtcdArgument) -> (flag: String, value: String?)? {
+    if let gate = EtcdGates.replacing[argument.name] { return (EtcdGates.flag, "\(gate)=\(argument.value)") }
+    switch argument.name {
+    case "debug": return ("log-level", "debug")
+    case "log-output": return ("log-outputs", nil)
+    case "log-package-levels": return ("log-level", nil)
+    default: return argument.nameWithoutPrefix.map { ($0, nil) }
+    }
   }
+}
+
+extension EtcdArgument {
+  /// The name without `experimental-`; nil if it does not begin with that.
+  var nameWithoutPrefix: String? {
+    name.hasPrefix("experimental-") ? String(name.trimmingPrefix("experimental-")) : nil
+  }
+
+  /// What it sets, by the newest name: a flag's, or a feature gate's.
+  var setting: String { EtcdGates.replacing[name] ?? nameWithoutPrefix ?? name }
 }
 
 extension EtcdFlagTable {
@@ -126,7 +152,7 @@ extension EtcdFlagTable {
   static func newest(_ minor: Int) -> Int { newestPatch[minor] ?? 0 }
 
   /// Whether an etcd knows a flag. For an unknown version, the nearest known one decides.
-  static func knows(_ name: String, _ etcd: Version) -> Bool {
+  package static func knows(_ name: String, _ etcd: Version) -> Bool {
     let known = nearest(to: etcd)
     return byName[name]?.contains { $0.isKnown(to: known) } == true
   }

@@ -8,7 +8,7 @@ extension EtcdFlagFault {
   ///   - running: The version that it runs; nil: it does not run, or does not say it.
   package static func findings(for member: MemberContext, etcd: Version?, running: Version? = nil) -> [Finding] {
     let faults =
-      member.extraArguments.compactMap { of($0, for: etcd, running: running) }
+      member.extraArguments.compactMap { of($0, for: etcd, running: running, besides: member.extraArguments) }
       + ofPairs(in: member.extraArguments).map(\.fault)
     return faults.filter(\.isCertain).map { fault in
       Finding(
@@ -22,7 +22,41 @@ extension EtcdFlagFault {
   ///
   /// - Parameter arguments: All of a member's arguments. If a name occurs twice, the last one counts.
   package static func ofPairs(in arguments: [EtcdArgument]) -> [(flags: [String], fault: EtcdFlagFault)] {
-    [elections(arguments), checkpoints(arguments)].compactMap(\.self)
+    spellings(arguments) + [elections(arguments), checkpoints(arguments), protocols(arguments)].compactMap(\.self)
+  }
+
+  /// Settings that are given under their old name and under the new one. etcd 3.6 knows both names, and refuses the
+  /// pair even if the values are equal.
+  package static func spellings(_ arguments: [EtcdArgument]) -> [(flags: [String], fault: EtcdFlagFault)] {
+    let gates = EtcdGates(in: arguments)
+    return arguments.filter { $0.nameWithoutPrefix != nil }.compactMap { old in
+      let isGate = gates[old.setting] != nil
+      guard isGate || arguments.contains(where: { $0.name == old.setting }) else { return nil }
+      return (
+        [old.name, isGate ? EtcdGates.flag : old.setting],
+        EtcdFlagFault(
+          isCertain: true, kind: .value,
+          what: "etcd does not start with both `\(old.name)` and \(isGate ? "the feature gate " : "")`\(old.setting)`",
+          why: "they are the old and the new name of one setting",
+          fix: "keep only one: the new name from etcd 3.6 on, the old one before")
+      )
+    }
+  }
+
+  private static func protocols(_ arguments: [EtcdArgument]) -> ([String], EtcdFlagFault)? {
+    func value(_ name: String) -> String { arguments.last { $0.name == name }?.value ?? "" }
+    guard value("tls-min-version") == "TLS1.3" else { return nil }
+    let (other, why) =
+      value("tls-max-version") == "TLS1.2"
+      ? ("tls-max-version", "the minimum is above the maximum")
+      : ("cipher-suites", "the cipher suites of TLS 1.3 cannot be chosen")
+    guard !value(other).isEmpty else { return nil }
+    return (
+      [other, "tls-min-version"],
+      EtcdFlagFault(
+        isCertain: true, kind: .value, what: "etcd does not start with `tls-min-version: TLS1.3` and this `\(other)`",
+        why: why, fix: "remove one of them")
+    )
   }
 
   private static func elections(_ arguments: [EtcdArgument]) -> ([String], EtcdFlagFault)? {
@@ -58,11 +92,9 @@ extension EtcdFlagFault {
   /// Lease checkpoints can be persisted only if they are sent. etcd 3.6 made both flags feature gates, and accepts
   /// both forms.
   private static func checkpoints(_ arguments: [EtcdArgument]) -> ([String], EtcdFlagFault)? {
-    func isAlone(_ persist: String, without sends: String, in settings: [EtcdArgument]) -> Bool {
-      func isOn(_ name: String) -> Bool {
-        settings.last { $0.name == name }.flatMap { EtcdFlagValue.boolean($0.value) } == true
-      }
-      return isOn(persist) && !isOn(sends)
+    let gates = EtcdGates(in: arguments).settings
+    func isOn(_ name: String) -> Bool {
+      (arguments + gates).last { $0.name == name }.flatMap { EtcdFlagValue.boolean($0.value) } == true
     }
     func fault(_ persist: String, _ sends: String, fix: String) -> EtcdFlagFault {
       EtcdFlagFault(
@@ -70,13 +102,11 @@ extension EtcdFlagFault {
         why: "it stores what `\(sends)` sends", fix: fix)
     }
     let flag = "experimental-enable-lease-checkpoint"
-    if isAlone(flag + "-persist", without: flag, in: arguments) {
+    guard !isOn("LeaseCheckpoint") else { return nil }
+    if isOn(flag + "-persist"), !isOn(flag) {
       return ([flag + "-persist"], fault(flag + "-persist", flag, fix: "set `\(flag): true` too"))
     }
-    let gates = (arguments.last { $0.name == "feature-gates" }?.value ?? "").split(separator: ",").map { gate in
-      EtcdArgument(name: String(gate.prefix { $0 != "=" }), value: String(gate.drop { $0 != "=" }.dropFirst()))
-    }
-    guard isAlone("LeaseCheckpointPersist", without: "LeaseCheckpoint", in: gates) else { return nil }
+    guard isOn("LeaseCheckpointPersist") else { return nil }
     return (
       ["feature-gates"],
       fault("LeaseCheckpointPersist", "LeaseCheckpoint", fix: "add `LeaseCheckpoint=true` to `feature-gates`")

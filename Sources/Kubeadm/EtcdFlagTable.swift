@@ -9,7 +9,7 @@ package enum EtcdFlagTable {
   static let minors = 4...7
 
   /// The newest patch version that was examined for each minor version. Later ones may have more flags.
-  static let newestPatch = [4: 31, 5: 36, 6: 8, 7: 1]
+  static let newestPatch = [4: 31, 5: 36, 6: 14, 7: 1]
 
   /// A row each; a flag whose values changed has two.
   package static let flags: [EtcdFlag] = rows.split(separator: "\n").compactMap { EtcdFlag(row: $0) }
@@ -41,7 +41,7 @@ package enum EtcdFlagTable {
     cluster-active-size                                0  0  0  0  ignored
     cluster-remove-delay                               0  0  0  0  ignored
     cluster-sync-interval                              0  0  0  0  ignored
-    compact-hash-check-time                            -  -  0  0  duration
+    compact-hash-check-time                            -  -  0  0  interval
     compaction-batch-limit                             -  -  0  0  integer
     compaction-sleep-interval                          -  -  0  0  duration
     config                                             0  0  0  0  ignored
@@ -55,7 +55,8 @@ package enum EtcdFlagTable {
     discovery-cert                                     -  -  0  0  text
     discovery-dial-timeout                             -  -  0  0  duration
     discovery-endpoints                                -  -  0  0  text
-    discovery-fallback                                 0  0  0  0  exit|proxy
+    discovery-fallback                                 0  0  -  -  exit|proxy
+    discovery-fallback                                 -  -  0  0  exit
     discovery-insecure-skip-tls-verify                 -  -  0  0  boolean
     discovery-insecure-transport                       -  -  0  0  boolean
     discovery-keepalive-time                           -  -  0  0  duration
@@ -82,7 +83,7 @@ package enum EtcdFlagTable {
     experimental-backend-bbolt-freelist-type           0  -  -  -  text
     experimental-bootstrap-defrag-threshold-megabytes  -  0  0  -  unsigned
     experimental-compact-hash-check-enabled            -  5  0  -  boolean
-    experimental-compact-hash-check-time               -  5  0  -  duration
+    experimental-compact-hash-check-time               -  5  0  -  interval
     experimental-compaction-batch-limit                0  0  0  -  integer
     experimental-compaction-sleep-interval             - 16  0  -  duration
     experimental-corrupt-check-time                    0  0  0  -  duration

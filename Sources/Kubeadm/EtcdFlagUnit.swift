@@ -51,7 +51,7 @@ extension EtcdFlagValue {
         ? "true" : ["no", "off", "n", "false", "disabled"].contains(plain) ? "false" : nil
     case .integer, .unsigned, .unsigned32:
       guess = unit?.number(of: text).map { "\($0)" } ?? plain.filter { $0 != "," && $0 != "'" && $0 != "_" }
-    case .duration, .retention: guess = Self.duration(meantBy: plain)
+    case .duration, .interval, .retention: guess = Self.duration(meantBy: plain)
     case .word(let words):
       guess =
         words.first { $0.lowercased() == plain } ?? words.first { !$0.isEmpty && $0.lowercased().hasSuffix(plain) }

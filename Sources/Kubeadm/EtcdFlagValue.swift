@@ -1,6 +1,8 @@
 /// The type of a flag's value, by Go's rules (packages `flag`, `strconv` and `time`).
 package enum EtcdFlagValue: Sendable, Hashable {
   case text, boolean, integer, unsigned, unsigned32, duration
+  /// A length of time above zero.
+  case interval
   /// A length of time, or a number: hours, or revisions.
   case retention
   /// URLs with commas between them; their form is checked elsewhere.
@@ -23,6 +25,7 @@ package enum EtcdFlagValue: Sendable, Hashable {
     case "unsigned": self = .unsigned
     case "unsigned32": self = .unsigned32
     case "duration": self = .duration
+    case "interval": self = .interval
     case "retention": self = .retention
     case "urls": self = .urls
     case "origins": self = .origins
@@ -41,14 +44,11 @@ package enum EtcdFlagValue: Sendable, Hashable {
     case .unsigned: Self.magnitude(text[...]) != nil
     case .unsigned32: Self.magnitude(text[...]).map { $0 <= UInt64(UInt32.max) } ?? false
     case .duration: Self.seconds(text) != nil
+    case .interval: Self.seconds(text).map { $0 > 0 } ?? false
     case .retention: Self.seconds(text) != nil || Self.integer(text) != nil
     case .origins:
       text == "*" || text.split(separator: ",", omittingEmptySubsequences: false).allSatisfy(ManagedFlags.isURL)
-    case .gates:
-      text.split(separator: ",").allSatisfy { gate in
-        let parts = gate.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
-        return parts.count == 2 && !parts[0].isEmpty && Self.boolean(String(parts[1])) != nil
-      }
+    case .gates: EtcdGates(text).settings.allSatisfy { !$0.name.isEmpty && Self.boolean($0.value) != nil }
     case .word(let words): words.contains(text)
     }
   }
@@ -61,6 +61,7 @@ package enum EtcdFlagValue: Sendable, Hashable {
     case .integer, .unsigned: "a whole number"
     case .unsigned32: "a whole number up to \(UInt32.max)"
     case .duration: "a length of time with its unit, such as `5s` or `2h`"
+    case .interval: "a length of time above zero, such as `1m`"
     case .retention: "a length of time, such as `5m`, or a whole number"
     case .urls: "URLs, with commas between them"
     case .origins: "`*`, or URLs with a port, with commas between them"

@@ -14,9 +14,23 @@ public struct EtcdFlags: Sendable, Hashable {
   ///   - etcd: The version that is going to run: it decides how a flag is spelled, and whether it is known.
   public init(of member: MemberContext, release: KubernetesRelease, etcd: Version) {
     var values: [String: String] = [:]
-    for argument in Self.defaults(of: member, release: release, etcd: etcd) { values[argument.name] = argument.value }
+    let defaults = Self.defaults(of: member, release: release, etcd: etcd)
+    // etcd refuses a setting under two names, so the user's name replaces the default's.
+    let own = Set(member.extraArguments.map(\.setting))
+    for argument in defaults where !own.contains(argument.setting) && argument.name != EtcdGates.flag {
+      values[argument.name] = argument.value
+    }
     for argument in Self.overrides(of: member) { values[argument.name] = argument.value }
+    values[EtcdGates.flag] = Self.gates(member.extraArguments, over: defaults)
     arguments = values.map { EtcdArgument(name: $0.key, value: $0.value) }.sorted { $0.name < $1.name }
+  }
+
+  /// The user's feature gates, after those of the defaults that the user does not set under either name; nil: none.
+  private static func gates(_ own: [EtcdArgument], over defaults: [EtcdArgument]) -> String? {
+    let named = Set(own.map(\.setting) + EtcdGates(in: own).settings.map(\.name))
+    let kept = EtcdGates(in: defaults).settings.filter { !named.contains($0.name) }.map { "\($0.name)=\($0.value)" }
+    let all = kept + (own.last { $0.name == EtcdGates.flag }?.value.split(separator: ",").map(String.init) ?? [])
+    return all.isEmpty ? nil : all.joined(separator: ",")
   }
 
   /// `--name=value` of each flag.
@@ -94,6 +108,13 @@ public struct EtcdFlags: Sendable, Hashable {
   public static func overrides(of member: MemberContext) -> [EtcdArgument] {
     var values = managedOverrides(of: member)
     for argument in member.extraArguments { values[argument.name] = argument.value }
+    // kubeadm replaces its own `feature-gates` as a whole.
+    if values[EtcdGates.flag] != nil, let release = KubernetesRelease(member.kubernetesVersion),
+      areKubeadms(release, etcd: member.etcdInImage)
+    {
+      let defaults = defaults(of: member, release: release, etcd: member.etcdInImage)
+      values[EtcdGates.flag] = gates(member.extraArguments, over: defaults)
+    }
     return values.map { EtcdArgument(name: $0.key, value: $0.value) }.sorted { $0.name < $1.name }
   }
 
@@ -118,5 +139,13 @@ public struct EtcdFlags: Sendable, Hashable {
       values["listen-metrics-urls"] = host.metricsEndpoint.url(scheme: "http")
     }
     return values
+  }
+}
+
+extension MemberContext {
+  /// The etcd that the pod runs. A tag in the configuration decides it, if it is a version of etcd.
+  package var etcdInImage: Version {
+    guard let tagged = imageTag.flatMap({ Version($0) }), tagged.major == 3 else { return etcdVersion }
+    return tagged
   }
 }

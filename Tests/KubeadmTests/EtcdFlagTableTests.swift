@@ -7,14 +7,17 @@ import Testing
 /// Compares the table of etcd's flags with the etcd programs on this machine: `etcd FLAG=VALUE --version` reads its
 /// flags first and starts nothing.
 @Suite struct EtcdFlagTableTests {
-  /// Debian's own, a newer one if `QUORATE_NEWER_ETCD` names its folder, and one in each folder inside
-  /// `QUORATE_OTHER_ETCD`.
+  /// Debian's own, a newer one if `QUORATE_NEWER_ETCD` names its folder, one in each folder inside
+  /// `QUORATE_OTHER_ETCD`, and those of `QUORATE_ETCD_RELEASES`.
   static let programs: [String] = {
     let environment = ProcessInfo.processInfo.environment
     let others = environment["QUORATE_OTHER_ETCD"].map { folder in
       ((try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? []).sorted().map { "\(folder)/\($0)" }
     }
-    let folders = ["/usr/bin"] + [environment["QUORATE_NEWER_ETCD"]].compactMap(\.self) + (others ?? [])
+    let named = ["QUORATE_NEWER_ETCD", "QUORATE_ETCD_RELEASES"].flatMap {
+      (environment[$0] ?? "").split(separator: ":").map(String.init)
+    }
+    let folders = ["/usr/bin"] + named + (others ?? [])
     return folders.map { $0 + "/etcd" }.filter(FileManager.default.isExecutableFile)
   }()
 
@@ -34,7 +37,7 @@ import Testing
     case .text, .ignored: "x"
     case .boolean: "true"
     case .integer, .unsigned, .unsigned32: "7"
-    case .duration, .retention: "5s"
+    case .duration, .interval, .retention: "5s"
     case .urls, .origins: "http://127.0.0.1:1"
     case .gates: "InitialCorruptCheck=true"
     case .word(let words): words.last ?? ""

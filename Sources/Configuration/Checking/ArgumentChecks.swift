@@ -10,6 +10,7 @@ extension SpecAssembly {
     let ordered = names.sorted {
       ($0.place?.line ?? 0, $0.place?.column ?? 0, $0.name) < ($1.place?.line ?? 0, $1.place?.column ?? 0, $1.name)
     }
+    let all = ordered.map { EtcdArgument(name: $0.name, value: value[$0.name].string ?? "") }
     var arguments: [EtcdArgument] = []
     var seen: [String: SourcePosition?] = [:]
     for (name, place) in ordered {
@@ -50,7 +51,7 @@ extension SpecAssembly {
       }
       checkURLs(text, of: bare, at: inner)
       let argument = EtcdArgument(name: name, value: text)
-      if var fault = EtcdFlagFault.of(argument, for: startingEtcd) {
+      if var fault = EtcdFlagFault.of(argument, for: startingEtcd, besides: all) {
         if fault.kind == .value, pathsFromFiles.contains(inner) {
           fault.what = "the value that `\(inner)` gets from a file is not one that etcd accepts"
           fault.fix = "correct the file, or name another one"
@@ -81,7 +82,9 @@ extension SpecAssembly {
     let shared = (value["spec"]["etcd"]["extraArgs"].object ?? [:]).compactMap { name, value in
       value.string.map { EtcdArgument(name: name, value: $0) }
     }
-    for (flags, fault) in EtcdFlagFault.ofPairs(in: shared + own) {
+    for (flags, fault) in EtcdFlagFault.ofPairs(
+      in: shared.filter { old in !own.contains { $0.name == old.name } } + own)
+    {
       let places = flags.compactMap { positions[ConfigurationPositions.path(path, $0)] }
       if let place = places.first { report(fault, at: place) }
     }

@@ -37,6 +37,17 @@ struct KubeadmManifest {
           fix: "choose the manifest writer static-pod, and report this with the output of kubeadm version")
       ]
     }
+    let flags = MemberManifest(text).flags.sorted { $0.key < $1.key }.map {
+      EtcdArgument(name: $0.key, value: $0.value)
+    }
+    if let pair = EtcdFlagFault.spellings(flags).first, EtcdFlagFault.spellings(member.extraArguments).isEmpty {
+      return [
+        finding(
+          .error, pair.fault.kind.rawValue, pair.fault.what,
+          why: "\(pair.fault.why), and the host's kubeadm sets one of them itself",
+          fix: "use the other name in `extraArgs`, or choose the manifest writer static-pod")
+      ]
+    }
     guard let image, image != member.image else { return [] }
     return [
       finding(

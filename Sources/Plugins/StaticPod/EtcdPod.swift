@@ -135,11 +135,3 @@ struct EtcdPod {
     }
   }
 }
-
-extension MemberContext {
-  /// The etcd that the pod runs. A tag in the configuration decides it, if it is a version of etcd.
-  fileprivate var etcdInImage: Version {
-    guard let tagged = imageTag.flatMap({ Version($0) }), tagged.major == 3 else { return etcdVersion }
-    return tagged
-  }
-}
