@@ -73,5 +73,21 @@ import Testing
     }
   }
 
+  @Test(arguments: [("3.5.30", true), ("3.6.14", false), ("3.7.1", false)])
+  func `etcdctl is not taken for a restore tool from 3.6 on, though its help exits with 0`(
+    _ version: String, _ restores: Bool
+  ) async throws {
+    try await TemporaryFolder.with { folder in
+      try await folder.writeProgram("etcd", "#!/bin/sh\necho 'etcd Version: \(version)'\n")
+      try await folder.writeProgram("etcdctl", "#!/bin/sh\necho 'etcdctl version: \(version)'\n")
+      let answer = try await ShellTransport(folder: folder.path).perform([
+        .command(RestoreScript.looking("tool", HostLayout(), ["", ""]))
+      ])
+      guard case .command(let status, let output)? = answer.replies.first else { throw Unexpected() }
+      #expect((status == 0) == restores)
+      #expect(String(decoding: output, as: UTF8.self).contains("only etcdutl restores") != restores)
+    }
+  }
+
   private struct Unexpected: Error {}
 }

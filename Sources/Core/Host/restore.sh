@@ -64,6 +64,12 @@ has_image() { # RUNTIME
   esac
 }
 
+# Whether $tool can restore. etcdctl cannot from 3.6 on, although its "snapshot restore --help" still exits with 0.
+restores() {
+  case $tool-$minor in etcdutl-* | etcdctl-3.[0-5]) ;; *) return 1 ;; esac
+  run "$tool" snapshot restore --help >/dev/null 2>&1
+}
+
 # Finds the program that restores. It must have the member's version, because another one may write a different format.
 find_tool() {
   runtime=host
@@ -74,17 +80,18 @@ find_tool() {
     command -v "$tool" >/dev/null || continue
     version=$(minor_of "$tool")
     seen="$seen $tool $version"
-    if [ "$version" = "$minor" ] && "$tool" snapshot restore --help >/dev/null 2>&1; then return; fi
+    if [ "$version" = "$minor" ] && restores; then return; fi
   done
-  [ -n "$image" ] || die "no tool of etcd $minor is in the search path:${seen:- neither etcdutl nor etcdctl}"
+  case $minor in 3.[0-5]) hint= ;; *) hint="; from 3.6 on, only etcdutl restores" ;; esac
+  [ -n "$image" ] || die "no tool of etcd $minor is in the search path:${seen:- neither etcdutl nor etcdctl}$hint"
   for runtime in ctr docker podman; do
     if command -v "$runtime" >/dev/null && has_image "$runtime"; then
       for tool in etcdutl etcdctl; do
-        if [ "$(minor_of run "$tool")" = "$minor" ] && run "$tool" snapshot restore --help >/dev/null 2>&1; then return; fi
+        if [ "$(minor_of run "$tool")" = "$minor" ] && restores; then return; fi
       done
     fi
   done
-  die "no tool of etcd $minor was found: on the host${seen:- none}, and $image is not in its container runtime"
+  die "no tool of etcd $minor was found: on the host${seen:- none}, and $image is not in its container runtime$hint"
 }
 
 # Prints the records of a log that say which cluster it belongs to and how far it is committed, as bytes. Reads od's

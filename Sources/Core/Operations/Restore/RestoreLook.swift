@@ -55,9 +55,10 @@ extension PlanInput {
 }
 
 extension HostInput {
-  /// The arguments with which `restore.sh` finds the program that restores: for a member in a container, its image and
-  /// minor version.
+  /// The arguments with which `restore.sh` finds the program that restores: the member's image if it runs in a container,
+  /// and its minor version. The `etcd` in the search path need not be the member's.
   var toolArguments: [String] {
-    service.images.isEmpty ? ["", ""] : [image, etcdVersion?.minorText ?? ""]
+    let minor = etcdVersion?.minorText ?? ""
+    return service.images.isEmpty ? ["", programDecidesVersion ? minor : ""] : [image, minor]
   }
 }
