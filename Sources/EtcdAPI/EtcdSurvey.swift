@@ -68,6 +68,8 @@ public enum EtcdSurvey {
       isRefused = isRefused || status != 0
     }
     if isRefused { return true }
+    // An adopted member may have no metrics listener, so silence there does not mean that it is down.
+    if case .unavailable? = answers.byKey[adoptedID(list)], hasNoProgram(answers) { return true }
     if case .http(let status, _)? = answers.byKey[id("/health")] { return status != 0 && !given.isEmpty }
     return false
   }

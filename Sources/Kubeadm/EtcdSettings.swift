@@ -6,6 +6,13 @@ public enum EtcdSettings {
   /// `client/pkg/verify`).
   private static let variablesWithoutFlag: Set = [architectureVariable, "ETCD_VERIFY"]
 
+  /// Shell text that prints the configuration file of the etcd whose folder in `/proc` is `$d`, if it has one that can be
+  /// read. The path is the process's own, which may be in a container.
+  package static let fileText =
+    #"f=$(tr '\000' '\n' <"$d/cmdline" | sed -n -e 's/^--*config-file=//p' -e '/^--*config-file$/{n;p;}' | tail -n 1); "#
+    + #"[ -n "$f" ] || f=$(tr '\000' '\n' <"$d/environ" | sed -n 's/^ETCD_CONFIG_FILE=//p'); "#
+    + #"case $f in "") ;; /*) head -c 65536 "$d/root$f" ;; *) head -c 65536 "$d/cwd/$f" ;; esac; echo"#
+
   /// The flags with their values, by name. An argument overrides a variable (etcd `pkg/flags`, `SetFlagsFromEnv`).
   ///
   /// - Parameters:

@@ -95,7 +95,7 @@ import Testing
     }
     #expect(codes { $0.cluster = "c2" }.contains("adopt.two-clusters"))
     #expect(codes { $0.flags["trusted-ca-file"] = nil }.contains("adopt.without-tls"))
-    #expect(codes { $0.flags["config-file"] = "/etc/etcd.yml" }.contains("adopt.config-file"))
+    #expect(codes { $0.flags = ["config-file": "/etc/gone.yml"] } == ["adopt.config-file"])
     #expect(codes { $0.flags["wal-dir"] = "/wal" }.contains("adopt.wal-dir"))
     #expect(codes { $0.flags["listen-peer-urls"] = "https://192.168.0.2:2380" }.contains("adopt.peer-listener"))
     #expect(codes { $0.flags["listen-peer-urls"] = "https://0.0.0.0:2380" } == [])
@@ -108,6 +108,73 @@ import Testing
     #expect(codes { $0.record = #"{"cluster":"x","member":"y","token":"z"}"# } == ["adopt.known"])
     #expect(codes { $0.version = "3.5.9" }.contains("adopt.versions"))
     #expect(codes { $0.peerCA = "another" }.contains("adopt.two-cas"))
+  }
+
+  @Test(arguments: ["http://127.0.0.1:2379", "http://localhost:2379", "https://127.0.0.1:4001", "unix://etcd.sock:0"])
+  func `A listener on the host itself does not end silently`(_ url: String) {
+    var seen = Seen(number: 2)
+    seen.flags["listen-client-urls"] = "https://10.0.0.2:2379,https://localhost:2379,\(url)"
+    let findings = read([host(1, hasKey: true), make(seen), host(3)]).findings
+    #expect(findings.map(\.what) == ["m2 will no longer listen on \(url) (--listen-client-urls)"])
+  }
+
+  @Test func `An etcd with a configuration file is adopted from that file alone`() throws {
+    let hosts = (1...3).map { number in
+      var seen = Seen(number: number)
+      seen.hasKey = number == 1
+      seen.flags = ["config-file": "/etc/etcd.yml", "max-txn-ops": "7"]
+      seen.lines = """
+        # Ours.
+        name: 'm\(number)'
+        data-dir: /srv/etcd
+        wal-dir:
+        advertise-client-urls: https://10.0.0.\(number):2379
+        initial-cluster-token: their-token
+        discovery-fallback: 'proxy'
+        no-such-key: 1
+        pre-vote: yes
+        grpc-keepalive-timeout: 30000000000
+        log-outputs: [stderr, /var/log/etcd.log]
+        client-transport-security:
+          cert-file: /pki/server.crt
+          key-file: /pki/server.key
+          trusted-ca-file: /pki/ca.crt
+        peer-transport-security: {cert-file: /pki/peer.crt, key-file: /pki/peer.key, trusted-ca-file: /pki/ca.crt}
+        """.split(separator: "\n").map { "file \($0)\n" }.joined()
+      return make(seen)
+    }
+    let result = read(hosts)
+    let inventory = try #require(result.inventory, "\(result.findings)")
+    #expect(result.findings == [])
+    #expect(
+      inventory.extraArguments.map { "\($0.name)=\($0.value)" } == [
+        "grpc-keepalive-timeout=30s", "log-outputs=stderr,/var/log/etcd.log", "pre-vote=true",
+      ])
+    #expect(inventory.hosts.first?.dataFolder == "/srv/etcd" && inventory.hosts.first?.adopted?.key == "/pki/peer.key")
+    #expect(inventory.adoption?.cluster.token == "their-token")
+  }
+
+  @Test func `Members with names in their URLs are adopted at their addresses, and keep the names in certificates`()
+    throws
+  {
+    var seen = (1...2).map { number in
+      var seen = Seen(number: number)
+      (seen.hasKey, seen.urlHost) = (true, "etcd")
+      seen.flags["advertise-client-urls"] = "https://etcd\(number):2379"
+      return seen
+    }
+    seen[0].flags["listen-peer-urls"] = "https://10.0.0.1:2380"
+    seen[0].lines = "name etcd1 127.0.1.1\n"
+    seen[1].flags["listen-peer-urls"] = "https://0.0.0.0:2380"
+    seen[1].lines = "name etcd2 10.0.0.2\n"
+    #expect(read(seen.map(make)).findings.last?.fix == "name that member's host too")
+    seen[1].lines += "name etcd3 10.0.0.3\n"
+    let result = read(seen.map(make))
+    let inventory = try #require(result.inventory, "\(result.findings)")
+    #expect(inventory.hosts.map(\.address) == ["10.0.0.1", "10.0.0.2", "10.0.0.3"])
+    #expect(inventory.hosts.map(\.peerSANs) == [["etcd1"], ["etcd2"], ["etcd3"]])
+    #expect(inventory.hosts.map(\.serverSANs) == inventory.hosts.map(\.peerSANs))
+    #expect(make(seen[1]).etcd?.clientEndpoint?.description == "10.0.0.2:2379")
   }
 
   @Test func `An etcdadm cluster is read from the variables that it gives etcd`() throws {
@@ -232,6 +299,10 @@ import Testing
     var variables: [String: String] = [:]
     var pki = "/pki"
     var prefix = "m"
+    /// Further lines of the probe's output.
+    var lines = ""
+    /// What the members' URLs have in place of their addresses, before the member's number.
+    var urlHost = "10.0.0."
 
     init(number: Int) {
       self.number = number
@@ -272,14 +343,15 @@ import Testing
     }
     let arguments = seen.flags.map { "arg --\($0.key)=\($0.value)" }.joined(separator: "\n")
     let variables = seen.variables.map { "env \($0.key)=\($0.value)\n" }.joined()
-    let process = seen.runs ? "process 9\narg /opt/bin/etcd\n\(arguments)\n\(variables)unit \(seen.unit)\n" : ""
+    let process =
+      seen.runs ? "process 9\narg /opt/bin/etcd\n\(arguments)\n\(variables)\(seen.lines)unit \(seen.unit)\n" : ""
     var first = ProbeAnswers(["adopt.etcd": .command(status: 0, output: Array(process.utf8))])
     if let record = seen.record { first.byKey["/etc/kubernetes/quorate/member.json"] = file(record) }
     var host = AdoptableHost(login: login, seen: ObservedHost(name: login.name, answers: first))
     let id = { (text: String) in UInt64(text, radix: 16) ?? 0 }
     let header = #"{"cluster_id":"\#(id(seen.cluster))","member_id":"\#(seen.number)"}"#
     let members = (1...3).map {
-      #"{"ID":"\#($0)","name":"\#(seen.prefix)\#($0)","peerURLs":["https://10.0.0.\#($0):2380"],"clientURLs":["https://10.0.0.\#($0):2379"]}"#
+      #"{"ID":"\#($0)","name":"\#(seen.prefix)\#($0)","peerURLs":["https://\#(seen.urlHost)\#($0):2380"],"clientURLs":["https://\#(seen.urlHost)\#($0):2379"]}"#
     }.joined(separator: ",")
     var second = ProbeAnswers([
       seen.pki + "/ca.crt": file("ca"), "/pki/peer-ca.crt": file(seen.peerCA),

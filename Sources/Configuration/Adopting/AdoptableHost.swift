@@ -84,7 +84,7 @@ public struct AdoptableHost: Sendable {
 
   /// The address and credentials for asking its member.
   private var access: (endpoint: NetworkEndpoint, pair: AdoptedMember)? {
-    guard let etcd, let endpoint = etcd.endpoint("advertise-client-urls") ?? etcd.endpoint("listen-client-urls"),
+    guard let etcd, let endpoint = etcd.clientEndpoint,
       let authority = etcd.path("trusted-ca-file"), let certificate = etcd.path("peer-cert-file"),
       let key = etcd.path("peer-key-file")
     else { return nil }

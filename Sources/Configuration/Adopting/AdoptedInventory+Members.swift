@@ -65,6 +65,8 @@ extension AdoptedInventory {
       guard ManagedFlag.all[name] == nil, ManagedFlags.isName(name), ManagedFlags.isValue(value) else { return nil }
       // etcd's proxy mode, which kubespray switches off by name.
       if name == "proxy" && value == "off" { return nil }
+      // etcd ignores a key in its file that it does not know, but no such flag.
+      if etcd.file != nil, !EtcdFlagTable.knows(name, versions.etcd) || name.hasPrefix("discovery") { return nil }
       return usual.contains { $0.name == name && $0.value == value } ? nil : EtcdArgument(name: name, value: value)
     }
   }
@@ -73,18 +75,24 @@ extension AdoptedInventory {
     _ member: EtcdMember, _ host: AdoptableHost?, _ form: Form, _ versions: Versions, _ all: [Entry],
     shared: [EtcdArgument]
   ) -> Inventory.Host? {
-    guard let peer = member.peerURLs.first.flatMap(NetworkEndpoint.init(url:)), member.peerURLs.count == 1,
-      member.peerURLs.first?.hasPrefix("https://") == true
-    else {
+    guard member.peerURLs.count == 1, let url = member.peerURLs.first.flatMap(EtcdURL.init), url.isSecure else {
       add(
         .error, "peer-url", "the member \(member.label) has the peer URLs \(member.peerURLs.joined(separator: " "))",
-        why: "Quorate knows a member by one https URL with an IP address",
+        why: "Quorate knows a member by one https URL",
         fix: "give it such a URL: etcdctl member update \(member.id) --peer-urls=https://ADDRESS:2380")
       return nil
     }
+    guard let address = address(of: url, on: host) else {
+      add(
+        .error, "peer-url", "cannot find the address of the member \(member.label)",
+        why: "its peer URL has the name \(url.host), which none of the hosts resolved",
+        fix: host == nil ? "name that member's host too" : "make \(url.host) resolve to the host's address there")
+      return nil
+    }
+    let peer = NetworkEndpoint(address: address, port: url.port)
     var entry = Inventory.Host(
       name: member.name, address: peer.address.description, position: SourcePosition(file: "", line: 1, column: 1))
-    let client = member.clientURLs.compactMap(NetworkEndpoint.init(url:)).first { !$0.address.isLoopback }
+    let client = member.clientURLs.compactMap(EtcdURL.init).first { $0.isSecure && $0.address?.isLoopback != true }
     let metrics = host?.etcd?.endpoint("listen-metrics-urls").flatMap { $0.address.isLoopback ? $0.port : nil }
     let ports = MemberPorts(client: client?.port ?? 2379, peer: peer.port, metrics: metrics ?? 2381)
     if ports != MemberPorts() { entry.ports = ports }
@@ -96,14 +104,24 @@ extension AdoptedInventory {
     } else {
       entry.user = hosts.first?.login.endpoint.user
     }
+    // The others dial that name until they have the address, and clients may go on using theirs.
+    if url.address == nil { entry.peerSANs = [url.host] }
+    entry.serverSANs = client.flatMap { $0.address == nil ? [$0.host] : nil } ?? []
     guard let host, let etcd = host.etcd else { return entry }
     checkFlags(etcd, member.name, peer)
+    report(LostListeners.findings(etcd.flags, on: HostSpec(name: member.name, address: address, ports: ports)))
     checkArchitecture(of: host, etcd, member.name)
     if let folder = etcd.path("data-dir"), folder != "/var/lib/etcd" { entry.dataFolder = folder }
     entry.extraArguments = extraArguments(of: host, versions).filter { !shared.contains($0) }
-    (entry.serverSANs, entry.peerSANs) = (names(on: host, of: member, all), [])
+    entry.serverSANs += names(on: host, of: member, all).filter { !entry.serverSANs.contains($0) }
     entry.adopted = adopted(host, form, isFirst: all.first?.member.id == member.id)
     return entry
+  }
+
+  /// The address in a member's peer URL, or the one that its name stands for.
+  private func address(of url: EtcdURL, on host: AdoptableHost?) -> IPAddress? {
+    url.address ?? host?.etcd?.address(of: url, listener: "listen-peer-urls")
+      ?? hosts.flatMap { $0.etcd?.addresses[url.host] ?? [] }.first { !$0.isLoopback }
   }
 
   /// Reports a member's settings that it would lose.
@@ -115,30 +133,14 @@ extension AdoptedInventory {
         fix: "while this member alone is stopped, move the log to member/wal in its data folder, and start it without "
           + "--wal-dir")
     }
-    func listeners(_ flag: String) -> [NetworkEndpoint] {
-      (etcd.flags[flag] ?? "").split(separator: ",").compactMap { NetworkEndpoint(url: String($0)) }
-    }
-    let peers = listeners("listen-peer-urls")
-    if !peers.isEmpty, !peers.contains(where: { $0.address == peer.address || $0.address.isUnspecified }) {
+    let peers = EtcdURL.all(in: etcd.flags["listen-peer-urls"]).compactMap(\.address)
+    if !peers.isEmpty, !peers.contains(where: { $0 == peer.address || $0.isUnspecified }) {
       add(
         .error, "peer-listener", host: name,
-        "\(name) listens on \(peers.map(\.address.description).joined(separator: ", ")) but the others know it by "
+        "\(name) listens on \(peers.map(\.description).joined(separator: ", ")) but the others know it by "
           + "\(peer.address)",
         why: "Quorate makes a member listen on the address that the others know, and this host does not have it",
         fix: "change it to the host's own address: etcdctl member update")
-    }
-    for flag in ["listen-client-urls", "listen-metrics-urls", "listen-client-http-urls"] {
-      let stays: IPAddress? = flag == "listen-client-urls" ? peer.address : nil
-      let others = listeners(flag).filter { $0.address != stays && !$0.address.isLoopback }
-      guard !others.isEmpty else { continue }
-      let places = others.map { $0.address.isUnspecified ? "every address" : $0.address.description }
-      add(
-        .warning, "listener", host: name,
-        "\(name) will not listen on \(Set(places).sorted().joined(separator: ", ")) any more (--\(flag))",
-        why: flag == "listen-metrics-urls"
-          ? "its metrics are available only on the host itself"
-          : "clients reach it by \(peer.address), and on the host itself",
-        fix: "make sure that nobody uses it before the first quorate apply")
     }
   }
 
@@ -166,6 +168,7 @@ extension AdoptedInventory {
     for (other, seen) in all {
       others.formUnion(other.peerURLs.compactMap { NetworkEndpoint(url: $0)?.address.description })
       guard other.id != member.id else { continue }
+      others.formUnion(other.peerURLs.compactMap { EtcdURL($0)?.host })
       others.formUnion([other.name, seen?.hostname].compactMap(\.self))
     }
     return (certificate.dnsNames + certificate.addresses.map(\.description)).filter { !others.contains($0) }

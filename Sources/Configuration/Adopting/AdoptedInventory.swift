@@ -59,6 +59,8 @@ public struct AdoptedInventory {
     findings.append(Finding(severity, code: "adopt." + code, host: host, what: what, why: why, fix: fix))
   }
 
+  mutating func report(_ others: [Finding]) { findings += others }
+
   // MARK: each host
 
   private mutating func check(_ host: AdoptableHost) {
@@ -84,11 +86,12 @@ public struct AdoptedInventory {
         why: "kubeadm manages that member, so Quorate changes nothing there",
         fix: "use the file for quorate status, quorate health and quorate snapshot save")
     }
-    if etcd.flags["config-file"] != nil {
+    guard etcd.isRead else {
       add(
-        .error, "config-file", host: name, "etcd is configured by a file, \(etcd.flags["config-file"] ?? "")",
-        why: "Quorate reads only arguments and variables",
-        fix: "start it with arguments, or describe this cluster by hand")
+        .error, "config-file", host: name, "cannot read etcd's configuration file, \(shown(etcd.file ?? ""))",
+        why: "it is gone, or is no longer valid YAML, so the member's settings are unknown",
+        fix: "put back the file that etcd was started with, and run the same command again")
+      return
     }
     for flag in ["cert-file", "key-file", "trusted-ca-file", "peer-cert-file", "peer-key-file", "peer-trusted-ca-file"]
     where etcd.path(flag) == nil {
@@ -105,7 +108,14 @@ public struct AdoptedInventory {
         .error, "two-cas", host: name, "clients and members have different CAs",
         why: "Quorate uses one CA for both", fix: "move the cluster to one CA, then describe it by hand")
     }
-    if host.members == nil, host.asked?.denial == nil {
+    if host.members == nil, let address = etcd.clientEndpoint?.address,
+      host.certificate(toolkit)?.addresses.contains(address) == false
+    {
+      add(
+        .error, "address", host: name, "the member's server certificate does not name its address \(address)",
+        why: "Quorate asks members by their addresses, and checks their certificates",
+        fix: "issue \(etcd.path("cert-file") ?? "it") again with that address too; etcd reads it without a restart")
+    } else if host.members == nil, host.asked?.denial == nil {
       add(
         .warning, "no-answer", host: name, "the host's member did not return the member list",
         why: host.asked?.health.reason

@@ -11,6 +11,7 @@ struct EtcdHost {
     static let group = "systemd-etcd.group"
     static let otherUnit = "systemd-etcd.other-unit"
     static let otherProcess = "systemd-etcd.other-process"
+    static let otherFile = "systemd-etcd.other-file"
   }
 
   static func probes(for member: MemberContext) -> [Probe] {
@@ -24,6 +25,7 @@ struct EtcdHost {
       .command(id: ID.group, HostCommand(["id", "-gn", EtcdUnit.user], timeoutSeconds: 10)), HostEtcd.probe,
       .file(path: layout.memberUnit, limit: 65_536), .file(path: layout.dataFolder, limit: 0),
     ]
+    if member.host.adopted != nil { probes.append(.command(id: ID.otherFile, OtherEtcd.listenersInFile)) }
     for file in unit.files { probes.append(.file(path: file.path, limit: 65_536)) }
     for folder in unit.parents where folder != layout.kubernetesFolder {
       probes.append(.file(path: folder, limit: 0))
@@ -64,7 +66,9 @@ struct EtcdHost {
     let otherState = answers.output(ID.otherUnit).flatMap(SystemdUnit.init(show:))
     other = otherState.flatMap { state in
       state.loadState == "loaded"
-        ? OtherEtcd(state: state, process: UnitProcess(output: answers.output(ID.otherProcess) ?? "")) : nil
+        ? OtherEtcd(
+          state: state, process: UnitProcess(output: answers.output(ID.otherProcess) ?? ""),
+          listenersInFile: answers.output(ID.otherFile) ?? "") : nil
     }
     memberUnit = answers.file(layout.memberUnit).text.flatMap(MemberUnit.init(text:))
     dataFolder = answers.file(layout.dataFolder)

@@ -1,4 +1,5 @@
 internal import QuorateContracts
+internal import QuorateKubeadm
 internal import QuorateSystemd
 
 /// What prevents a host from running etcd in its own unit, and what is worth knowing about the member.
@@ -93,7 +94,7 @@ struct HostFitness {
         finding(
           .note, "host.taken-over", "the member runs in \(OtherEtcd.unit), which \(EtcdUnit.name) replaces",
           why: "its unit file and its certificates stay where they are, unused")
-      ]
+      ] + LostListeners.findings(other.flags, on: member.host)
     }
     let taken = other.conflicts(with: member.host)
     if !taken.isEmpty {

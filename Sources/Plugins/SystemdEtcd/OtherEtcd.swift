@@ -6,16 +6,29 @@ internal import QuorateSystemd
 struct OtherEtcd: Equatable {
   static let unit = "etcd.service"
 
+  /// Prints the listeners in the configuration file of the unit's process, if it has such a file.
+  static let listenersInFile = HostCommand(
+    [
+      "sh", "-c",
+      "d=/proc/$(systemctl show --property=MainPID --value \"$1\"); { \(EtcdSettings.fileText); } | "
+        + #"sed -n 's/^\(listen-[a-z-]*\): *\([^#]*\).*/--\1=\2/p' | tr -d "\"' \r""#, "quorate", unit,
+    ], timeoutSeconds: 10)
+
   let state: SystemdUnit
+  /// The flags that it runs with; of a configuration file, only the listeners.
+  let flags: [String: String]
   /// Its data folder; nil: unknown.
   let dataFolder: String?
   /// The ports that it listens on.
   let ports: Set<UInt16>
 
   /// What its process says, or else etcd's defaults (etcd `embed/config.go`).
-  init(state: SystemdUnit, process: UnitProcess) {
+  ///
+  /// - Parameter listenersInFile: What ``listenersInFile`` printed.
+  init(state: SystemdUnit, process: UnitProcess, listenersInFile: String = "") {
     self.state = state
-    let flags = EtcdSettings.flags(arguments: process.command.dropFirst(), environment: process.environment)
+    let arguments = process.command.dropFirst() + listenersInFile.split(separator: "\n").map(String.init)
+    flags = EtcdSettings.flags(arguments: arguments, environment: process.environment)
     dataFolder = flags["data-dir"]
     let urls = [
       flags["listen-client-urls"] ?? "http://localhost:2379", flags["listen-peer-urls"] ?? "http://localhost:2380",

@@ -4,14 +4,18 @@ extension ExplanationSubject {
     title: "`init` and `adopt`",
     about: "What these commands find in inventories and on hosts when they write a first configuration.",
     text: """
+      adopt.address
+      A member's server certificate has only names. Quorate asks members by their addresses.
+      fix: Issue the certificate again with the member's address too. etcd reads it without a restart.
+
       adopt.architecture
       A variable makes a member run on an architecture that its etcd does not support. Quorate does not write this
       variable.
       fix: Before the first `quorate apply`, set the variable as the warning says.
 
       adopt.config-file
-      etcd is configured by a file. Quorate reads only its arguments and environment variables.
-      fix: Start etcd with arguments, or describe this cluster by hand.
+      etcd was started with a configuration file that cannot be read now, so its settings are unknown.
+      fix: Put back the file that etcd was started with.
 
       adopt.denied
       etcd's authentication keeps Quorate from looking at the members, or from changing anything.
@@ -43,8 +47,8 @@ extension ExplanationSubject {
       fix: Finish that change first, or take it back with `etcdctl member remove`.
 
       adopt.listener
-      A member will no longer listen on an address that it listens on now.
-      fix: Make sure that nobody uses this address before the first `quorate apply`.
+      A member will no longer listen on a URL that it listens on now, such as one without TLS.
+      fix: Make sure that nobody uses this URL before the first `quorate apply`.
 
       adopt.name
       A member has a name that Quorate cannot use, and a member's name cannot be changed.
@@ -75,8 +79,8 @@ extension ExplanationSubject {
       fix: Let the members know it by its own address, with `etcdctl member update`.
 
       adopt.peer-url
-      A member is not known by exactly one `https` URL with an IP address.
-      fix: Give it such a URL with `etcdctl member update`. The error prints the command.
+      A member is not known by exactly one `https` URL, or the name in that URL does not resolve.
+      fix: Give it such a URL with `etcdctl member update`, or make the name resolve on its host.
 
       adopt.stacked
       The member is kubeadm's own, on a control-plane node. Quorate looks at such a cluster and backs it up, and changes
