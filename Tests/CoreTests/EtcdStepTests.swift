@@ -61,12 +61,28 @@ import Testing
     try await TemporaryFolder.with { folder in
       let run = try TrialRun(in: folder)
       var areDone: [Bool] = []
-      for storage in [[], ["3.5.0", "3.5.0", "3.6.0"], ["3.5.0", "3.5.0", "3.5.0"]] {
+      for storage in [[], ["3.6.0"], ["3.5.0", "3.5.0", "3.6.0"], ["3.5.0", "3.5.0", "3.5.0"]] {
         let attempt = await run.execution.enableDowngrade(to: Version(3, 5, 32), goingBack(storage: storage))
+        if case .refused(let why, _, _) = attempt { Issue.record("\(why)") }
         if case .done = attempt { areDone.append(true) } else { areDone.append(false) }
       }
-      #expect(areDone == [false, false, true])
+      #expect(areDone == [false, false, false, true])
       #expect(run.member.downgrades == ["enable 3.5"])
+    }
+  }
+
+  @Test func `A downgrade right after an upgrade waits until the storage has followed`() async throws {
+    try await TemporaryFolder.with { folder in
+      let run = try TrialRun(in: folder)
+      var observation = goingBack(storage: []).observation
+      observation.members[2].status?.storageVersion = "3.5.0"
+      guard case .again(let why) = await run.execution.enableDowngrade(to: Version(3, 5, 32), ClusterFacts(observation))
+      else {
+        Issue.record("it does not wait")
+        return
+      }
+      #expect(why == "infra2 runs etcd 3.6, and its storage still has version 3.5")
+      #expect(run.member.downgrades.isEmpty)
     }
   }
 

@@ -42,6 +42,11 @@ struct ObservedClusters {
     return learner == .none ? voters : voters + [Self.member(states.count, isLearner: true)]
   }
 
+  /// What a status has from etcd 3.6 on.
+  private var storageVersion: String? {
+    Version(version).flatMap { $0 >= Version(3, 6) ? $0.minorText + ".0" : nil }
+  }
+
   /// The leader: the first healthy voter, which has a log of 100 entries.
   private var leader: EtcdID? { states.firstIndex(of: .healthy).map { Self.id(UInt64($0 + 1)) } }
 
@@ -66,6 +71,7 @@ struct ObservedClusters {
     observation.status = EtcdMemberStatus(
       memberID: id, clusterID: cluster, leaderID: state == .healthy ? (isApart ? id : leader) : nil, version: version,
       raftIndex: 100, raftAppliedIndex: 100)
+    observation.status?.storageVersion = storageVersion
     observation.alarms = alarm ? [EtcdAlarm(.noSpace, memberID: Self.id(1))] : []
     if hashes.indices.contains(index), let hash = hashes[index] {
       observation.hash = EtcdHash(memberID: id, hash: hash, revision: 10, compactRevision: -1)
@@ -79,7 +85,8 @@ struct ObservedClusters {
       host: Self.name(index), peerURL: "https://10.0.0.\(index + 1):2380",
       clientURL: "https://10.0.0.\(index + 1):2379", health: .unreachable("connection refused"))
     guard learner != .silent else { return observation }
-    observation.health = .unhealthy("a learner answers no read that needs a quorum")
+    // A learner of etcd 3.6.14 or 3.7.1 calls itself healthy, though it answers neither the member list nor the alarms.
+    observation.health = storageVersion == nil ? .unhealthy("a learner answers no read that needs a quorum") : .healthy
     observation.status = EtcdMemberStatus(
       memberID: Self.id(UInt64(index + 1)), clusterID: Self.cluster, leaderID: leader, version: version,
       raftIndex: 100, raftAppliedIndex: learner == .caughtUp ? 90 : 89, isLearner: true)

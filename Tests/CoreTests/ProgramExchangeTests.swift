@@ -108,6 +108,52 @@ import Testing
     #expect(records(undoing.steps) == [record("/usr/local/bin")])
   }
 
+  @Test func `A full disk during an exchange restarts no member`() throws {
+    let stage = try upgrade(try input())
+    let (turn, undoing) = (try #require(stage.hosts.first), try #require(stage.undoing.first))
+    var slots = SlotValues()
+    for sum in [new, tool] { slots.set("program:\(sum)", 0, count: 5) }
+    let program = try StepCompiler(
+      turn.steps, stage: .update, host: PlannerInputs().host("a"), holder: "ann", slots: slots)
+    func undone(failingAt operation: String, last: Bool = false) throws -> [String] {
+      let names = program.operations.map(\.wire.name)
+      var progress = TurnProgress()
+      progress.note(
+        turn.steps, program,
+        failedAt: try #require(last ? names.lastIndex(of: operation) : names.firstIndex(of: operation)))
+      return undoing.steps(after: progress).map(\.summary)
+    }
+    let files = ["put the earlier programs back", "remove /usr/local/bin/etcdutl", "write \(layout.installedRecord)"]
+    #expect(try undone(failingAt: "put") == [])
+    #expect(try undone(failingAt: "execute") == files)
+    #expect(try undone(failingAt: "stream", last: true) == files)
+    #expect(try undone(failingAt: "await") == files + ["restart", "wait until the member is healthy"])
+  }
+
+  @Test func `A host that rejoins with an older release gets the new one before its member starts`() throws {
+    var input = try input()
+    input.exchanges = input.exchanges.filter { $0.key == "c" }
+    input.observation.members.removeLast()
+    let others = try zip(input.spec.hosts, input.observation.members).map { host, member in
+      EtcdMember(
+        id: try #require(member.status).memberID, name: host.name, peerURLs: [host.peerURL],
+        clientURLs: [host.clientURL], isLearner: false)
+    }
+    for index in others.indices {
+      input.observation.members[index].status?.version = "3.5.16"
+      input.observation.members[index].memberList = EtcdMemberList(
+        header: EtcdAnswerHeader(clusterID: try #require(EtcdID(99)), memberID: others[index].id), members: others)
+    }
+    input.hosts[2].isHealthy = false
+    input.membership = Membership(spec: input.spec, others: [], facts: ClusterFacts(input.observation), observed: [:])
+    let stage = try #require(Planner(input).bootstrap().stages.first { $0.id == .joining })
+    #expect(stage.rules.contains(.bringsPrograms))
+    let steps = try #require(stage.hosts.first).steps.map(\.summary)
+    let added = try #require(steps.firstIndex { $0.contains("as a learner") })
+    #expect(steps[..<added].contains("write /usr/local/bin/etcd"))
+    #expect(steps[added...].contains("remove /usr/local/bin/.quorate-kept-etcd"))
+  }
+
   @Test func `Another release of the same minor version comes with apply, and has the same way back`() throws {
     var input = try input()
     for index in input.observation.members.indices { input.observation.members[index].status?.version = "3.5.15" }

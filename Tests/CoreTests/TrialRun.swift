@@ -73,9 +73,21 @@ final class AskedMember: EtcdAccess {
   /// The steps of a downgrade that it was asked for, in order.
   var downgrades: [String] { steps.withLock { $0 } }
 
+  /// Answers as etcd 3.6.14 does: with the cluster's version. It goes back by one minor version, refuses to be told so twice,
+  /// and accepts a cancellation at any time.
   func downgrade(_ action: EtcdDowngradeAction, to version: Version) async throws(EtcdError) -> String {
+    let isEnabled = downgrades.last?.hasPrefix("enable") == true
+    if action != .cancel, version.minorText != "3.5" || isEnabled {
+      let refusal =
+        isEnabled
+        ? EtcdRefusal(code: 9, message: "etcdserver: cluster has a downgrade job in progress")
+        : EtcdRefusal(code: 3, message: "etcdserver: invalid downgrade target version")
+      var error = EtcdError(.refused, member: "infra0", call: "downgrade", why: refusal.message)
+      error.refusal = refusal
+      throw error
+    }
     steps.withLock { $0.append("\(action.rawValue) \(version.minorText)") }
-    return version.minorText
+    return "3.6"
   }
 
   private var none: EtcdError { EtcdError(.internal, member: "none", call: "none", why: "nobody asks this here") }

@@ -73,6 +73,51 @@ import Testing
     }
   }
 
+  @Test func `A member that apply leaves down with a new setting gets its old one back`() async throws {
+    try await Laptop.scenario { laptop in
+      let someone = laptop.someone
+      try #require(try await someone.quorate("apply", "--yes").status == 0)
+      let others = try [1, 2].map(laptop.process)
+      let file = try someone.read("cluster.yaml")
+      try someone.write(
+        file.replacing("spec:\n", with: "spec:\n  etcd: {extraArgs: {cipher-suites: NO_SUCH_SUITE}}\n"), to: "bad.yaml")
+      let failed = try await someone.quorate("apply", "--file", "bad.yaml", "--yes")
+      #expect(failed.status == 1)
+      #expect(failed.errorOutput.contains("NO_SUCH_SUITE"), "\(failed.everything)")
+      #expect(failed.errorOutput.contains("it was rolled back, and runs as before"), "\(failed.everything)")
+      #expect(try await laptop.etcdctl(0, ["endpoint", "health"]).status == 0)
+      #expect(try [1, 2].map(laptop.process) == others)
+      #expect(try await someone.quorate("plan", "--detailed-exit-code").status == 0)
+    }
+  }
+
+  @Test func `Once the cause is fixed, apply starts a member whose supervisor waits for its next attempt`() async throws
+  {
+    try await Laptop.scenario { laptop in
+      let someone = laptop.someone
+      let programs = someone.folder.path
+      try someone.write(
+        "#!/bin/bash\n[ \"$1\" = --version ] || [ ! -e \"$0.broken\" ] || exit 1\nexec -a \"$0\" /usr/bin/etcd \"$@\"\n",
+        to: "etcd", mode: 0o755)
+      try #require(try await someone.start(["apply", "--yes"], programs: programs).ended().status == 0)
+      try await laptop.stop(2)
+      try someone.write("", to: "etcd.broken")
+      let failed = try await someone.start(["apply", "--yes"], programs: programs).ended()
+      try #require(failed.errorOutput.contains("etcd ended with status 1"), "\(failed.everything)")
+      // Its supervisor's wait never ends.
+      let supervisor = try #require(try laptop.supervisor(2))
+      let children = try String(contentsOfFile: "/proc/\(supervisor)/task/\(supervisor)/children", encoding: .utf8)
+      for child in children.split(separator: " ")
+      where (try? String(contentsOfFile: "/proc/\(child)/comm", encoding: .utf8)) == "sleep\n" {
+        kill(try #require(pid_t(child)), SIGSTOP)
+      }
+      try FileManager.default.removeItem(atPath: programs + "/etcd.broken")
+      let mended = try await someone.start(["apply", "--yes"], programs: programs).ended()
+      #expect(mended.status == 0, "\(mended.everything)")
+      #expect(try await laptop.etcdctl(2, ["endpoint", "health"]).status == 0)
+    }
+  }
+
   private static let newer = ProcessInfo.processInfo.environment["QUORATE_NEWER_ETCD"]
 
   @Test(.long, .enabled(if: newer != nil))

@@ -116,8 +116,11 @@ struct AuthenticationTests {
       #expect(try await client.downgrade(.validate, to: target).hasPrefix(version.minorText))
       let far = await #expect(throws: EtcdError.self) { try await client.downgrade(.enable, to: Version(3, 1)) }
       #expect(far?.refusal?.message.contains("invalid downgrade target version") == true, "\(String(describing: far))")
-      let none = await #expect(throws: EtcdError.self) { try await client.downgrade(.cancel, to: target) }
-      #expect(none?.refusal?.message.contains("no inflight downgrade") == true, "\(String(describing: none))")
+      // etcd 3.6.14 and 3.7.1 accept a cancellation although no downgrade is enabled.
+      if version < Version(3, 6) {
+        let none = await #expect(throws: EtcdError.self) { try await client.downgrade(.cancel, to: target) }
+        #expect(none?.refusal?.message.contains("no inflight downgrade") == true, "\(String(describing: none))")
+      }
     }
     await client.close()
   }

@@ -165,6 +165,7 @@ public struct ClusterHealth: Sendable, Codable, Hashable {
           .error, code: "etcd.hashes-differ", what: "the members' hashes differ at revision \(revision)",
           why: each.joined(separator: ", ")))
     }
+    findings += facts.downgradeFindings
     let versions = Set(facts.observation.members.compactMap(\.version))
     if versions.count > 1 {
       findings.append(
@@ -269,6 +270,16 @@ public struct ClusterHealth: Sendable, Codable, Hashable {
           Finding(
             .error, code: "etcd.member-name", host: host.host,
             what: "the member calls itself \(member.name), but the configuration calls it \(host.host)"))
+      }
+      if member.peerURLs.count == 1, let port = EtcdURL(host.peerURL)?.port,
+        EtcdURL.hasName(member.peerURLs[0], port: port)
+      {
+        findings.append(
+          Finding(
+            .note, code: "etcd.member-peer-name", host: host.host,
+            what: "other members reach it by a name, at \(member.peerURLs[0])",
+            fix: "quorate apply changes that to \(host.peerURL)"))
+        continue
       }
       if !member.peerURLs.map(ClusterFacts.plain).contains(ClusterFacts.plain(host.peerURL)) {
         findings.append(

@@ -5,6 +5,8 @@ extension PlanExecution {
   /// "Confirm the storage version of all servers has been migrated … before moving on to the next step."
   func enableDowngrade(to version: Version, _ facts: ClusterFacts) async -> Attempt {
     switch facts.downgrade(to: version) {
+    // Right after an upgrade, etcd would refuse.
+    case .notBegun where facts.storageLag != nil: .again(facts.storageLag ?? "")
     case .notBegun: await asking(leaderOf: facts, besides: nil) { _ = try await $0.downgrade(.enable, to: version) }
     case .migrating: .again("not every member has made its storage ready for etcd \(version.minorText)")
     case .ready: .done
@@ -33,22 +35,4 @@ extension PlanExecution {
       return false
     }
   }
-}
-
-extension ClusterFacts {
-  /// How far a cluster is on the way back, before the first of its programs is exchanged.
-  enum Downgrade { case notBegun, migrating, ready }
-
-  /// How far the members that answer are on the way back to a minor version. Who runs that already needs nothing more.
-  func downgrade(to version: Version) -> Downgrade {
-    let later = voters.compactMap { status(of: $0) }.filter { Version($0.version)?.minorText != version.minorText }
-    guard later.allSatisfy({ $0.downgradeVersion?.minorText == version.minorText }) else { return .notBegun }
-    return later.allSatisfy { $0.storageVersion.flatMap { Version($0) }?.minorText == version.minorText }
-      ? .ready : .migrating
-  }
-}
-
-extension EtcdMemberStatus {
-  /// The minor version that the cluster is let go back to; nil: none.
-  var downgradeVersion: Version? { downgradeTarget.flatMap { Version($0) } }
 }

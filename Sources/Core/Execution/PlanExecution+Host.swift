@@ -4,6 +4,14 @@ extension PlanExecution {
   func runSteps(
     of host: HostSteps, _ stage: Stage.ID, _ slots: SlotValues
   ) async -> Result<HostResult, RunFailure> {
+    var progress = TurnProgress()
+    return await runSteps(of: host, stage, slots, &progress)
+  }
+
+  /// The same, and notes how far they got.
+  func runSteps(
+    of host: HostSteps, _ stage: Stage.ID, _ slots: SlotValues, _ progress: inout TurnProgress
+  ) async -> Result<HostResult, RunFailure> {
     let start = settings.wallClock()
     settings.report(.hostStarted(stage, host: host.host))
     var own = HostResult()
@@ -26,7 +34,7 @@ extension PlanExecution {
       if case .call = segment { needsUndo = true } else if !callsEtcd, segment.mayStopMember { needsUndo = true }
       // What a command wrote at this host's turn is more to the later ones there than what it wrote at another's.
       let written = own.outputs.map { StageOutcomes.variable(output: $0.value, of: $0.key) }
-      switch await runSegment(segment.knowing(written), of: host.host, stage, known) {
+      switch await runSegment(segment.knowing(written), of: host.host, stage, known, &progress) {
       case .success(let result):
         known.merge(result.slots)
         own.slots.merge(result.slots)
@@ -51,8 +59,7 @@ extension PlanExecution {
   /// lost, another run may be continuing with them.
   private func undo(_ host: HostSteps, _ stage: Stage.ID, _ failure: inout RunFailure) async {
     guard !host.undo.isEmpty, !stop.isRequested, !Task.isCancelled, failure.subject != .host(.lostLock) else { return }
-    for segment in HostSteps(host: host.host, steps: host.undo).segments {
-      guard case .failure(let other) = await runSegment(segment, of: host.host, stage, SlotValues()) else { continue }
+    if let other = await runQuietly(host.undo, of: host.host, stage) {
       failure.why += "; undoing it failed too: \(other.what): \(other.why)"
       failure.fix = "once both are fixed, run the same command again: it continues from there"
       return
@@ -63,8 +70,22 @@ extension PlanExecution {
       : "; it was undone: the cluster is as it was before"
   }
 
+  /// Carries out steps that are no turn of their own.
+  ///
+  /// - Returns: Why they failed; nil: they did not.
+  func runQuietly(_ steps: [Step], of host: String, _ stage: Stage.ID) async -> RunFailure? {
+    var progress = TurnProgress()
+    for segment in HostSteps(host: host, steps: steps).segments {
+      if case .failure(let failure) = await runSegment(segment, of: host, stage, SlotValues(), &progress) {
+        return failure
+      }
+    }
+    return nil
+  }
+
   private func runSegment(
-    _ segment: HostSteps.Segment, of host: String, _ stage: Stage.ID, _ slots: SlotValues
+    _ segment: HostSteps.Segment, of host: String, _ stage: Stage.ID, _ slots: SlotValues,
+    _ progress: inout TurnProgress
   ) async -> Result<HostResult, RunFailure> {
     let steps: [Step]
     switch segment {
@@ -101,10 +122,11 @@ extension PlanExecution {
         despiteAlarms: plan.clearsAlarms(by: stage), keepsStaged: isOwn && holds(.replacesPairsInUse, in: stage),
         failure: plan.diagnoses?[host]?.failure)
       do {
-        let replies =
+        let replies = try await progress.noting(steps, program) {
           holds(.firstGoesAhead, in: stage)
-          ? try await found(program, steps, on: session)
-          : try await perform(program, steps, on: session, sending: files.total)
+            ? try await found(program, steps, on: session)
+            : try await perform(program, steps, on: session, sending: files.total)
+        }
         let own = output(of: steps, on: host, stage, program, replies)
         try await seeServed(program.operations, replies, stage, session)
         return .success(own)

@@ -26,14 +26,56 @@ extension PlanExecution {
       plan.spec.etcdVersion.map { "etcd: {version: \($0)}" }
       ?? plan.spec.kubernetesVersion.map { "kubernetesVersion: v\($0)" } ?? "etcd.version"
     for other in plan.spec.hosts where other.name != host {
-      guard let session = sessions[other.name] else { continue }
-      let survey = Survey(EtcdSurvey.probes(for: other, withClientEndpoint: false, withMetrics: true))
-      let seen = try? await survey.observe(session, toolkit: settings.toolkit, wallClock: settings.wallClock)
-      let metrics = seen.flatMap { EtcdSurvey.observation(of: other, answers: $0.answers).metrics }
-      guard let now = metrics?.clusterVersion.flatMap({ Version($0) }) else { continue }
+      guard let now = await clusterVersion(on: other) else { continue }
       return (now.major, now.minor) > (old.major, old.minor) ? MovedOn(before: old, now: now, setting: setting) : nil
     }
     return nil
+  }
+
+  /// How long the cluster's version may take to follow its members'. The leader checks every four seconds.
+  private static let versionPatience = Duration.seconds(60)
+
+  /// Waits until the cluster and every member's storage have the minor version that all members run, and a downgrade to
+  /// it has ended. Until then, etcd refuses the next change of version.
+  ///
+  /// - Parameter before: What the members answered before the last one's turn.
+  func awaitClusterVersion(since before: ClusterObservation) async {
+    let deadline = ContinuousClock.now + Self.versionPatience
+    while let why = await versionLag(since: before) {
+      guard ContinuousClock.now < deadline, !stop.isRequested, (try? await Task.sleep(for: .milliseconds(500))) != nil
+      else {
+        return warnings.add(
+          Finding(
+            .warning, code: "upgrade.unsettled", what: "the cluster has not switched to its members' version yet",
+            why: why, fix: "before the next upgrade or downgrade, check quorate health, and the leader's log"))
+      }
+    }
+  }
+
+  /// What has not followed the members' minor version yet; nil: everything has, or they do not all run the same one.
+  private func versionLag(since before: ClusterObservation) async -> String? {
+    let facts = ClusterFacts(await observe())
+    guard let minor = facts.commonMinorVersion else { return nil }
+    if let lag = facts.storageLag { return lag }
+    // On the way down, the cluster's version went first.
+    let oldest = before.members.compactMap { $0.version.flatMap { Version($0) } }.min()
+    guard let oldest, let now = Version(minor), oldest < now else { return nil }
+    for host in plan.spec.hosts {
+      guard let used = await clusterVersion(on: host) else {
+        return "\(host.name) does not report the cluster's version"
+      }
+      if used.minorText != minor { return "\(host.name) runs etcd \(minor), and still uses \(used.minorText)" }
+    }
+    return nil
+  }
+
+  /// The cluster's version, according to the metrics of a host's member; nil: unknown.
+  private func clusterVersion(on host: HostSpec) async -> Version? {
+    guard let session = sessions[host.name] else { return nil }
+    let survey = Survey(EtcdSurvey.probes(for: host, withClientEndpoint: false, withMetrics: true))
+    let seen = try? await survey.observe(session, toolkit: settings.toolkit, wallClock: settings.wallClock)
+    return seen.flatMap { EtcdSurvey.observation(of: host, answers: $0.answers).metrics?.clusterVersion }
+      .flatMap { Version($0) }
   }
 }
 

@@ -1,27 +1,66 @@
 /// How to undo the steps of a host where they failed, if its stage can.
 extension PlanExecution {
-  /// Undoes a host's steps if they failed and the stage says how.
+  /// How long a member may take to serve again in the unit that it was adopted from.
+  private static let formerUnitPatience = Duration.seconds(60)
+
+  /// Whether a stage gives members another version of etcd, or of the programs that run them.
+  func changesVersion(_ stage: Stage) -> Bool { plan.goal == .upgrade || stage.rules.contains(.bringsPrograms) }
+
+  /// Undoes what a host's steps did before they failed, if the stage says how. A member that they did not reach is not
+  /// restarted, and one that became healthy keeps what it got.
   ///
   /// - Parameter before: What the members answered before the host was touched.
   /// - Returns: The failure, and what became of the host.
   func takenBack(
-    _ host: String, _ stage: Stage, _ failure: RunFailure, before: ClusterObservation
+    _ host: String, _ stage: Stage, _ failure: RunFailure, _ progress: TurnProgress, before: ClusterObservation
   ) async -> RunFailure {
-    guard let undoing = stage.undoing.first(where: { $0.host == host }),
+    guard let undoing = stage.undoing.first(where: { $0.host == host }), !progress.sawHealthy,
       ![.host(.changed), .host(.lostLock), .host(.spared), .connection(.cancelled), .gate].contains(failure.subject)
     else { return failure }
+    let steps = undoing.steps(after: progress)
+    // What takes a restart back ends with the wait for the member, or with its start.
+    guard steps.last == undoing.steps.last else {
+      var failure = failure
+      let other = steps.isEmpty ? nil : await runQuietly(steps, of: host, stage.id)
+      failure.why += "; the member was not restarted"
+      if let other { failure.why += ", but its old files could not be put back: \(other.what): \(other.why)" }
+      return failure
+    }
     if let moved = await movedOn(host, before: before), !(await goesBack(moved, host, stage.id)) {
       return failure.leftBehind(by: moved)
     }
+    let start = settings.wallClock()
     settings.report(.takingBack(stage.id, host: host, why: failure.why))
-    switch await runSteps(of: undoing, stage.id, SlotValues()) {
-    case .success: return failure.takenBack(host, before: before, now: await observe())
-    case .failure(let other):
+    settings.report(.hostStarted(stage.id, host: host))
+    var other = await runQuietly(steps, of: host, stage.id)
+    if other == nil, !steps.contains(where: \.awaitsHealth) { other = await silence(of: host) }
+    if let other {
+      settings.report(.hostFailed(stage.id, host: host, why: other.why))
       if let moved = await movedOn(host, before: before) { return failure.leftBehind(by: moved) }
       var failure = failure
       failure.why += "; and it could not be rolled back: \(other.what): \(other.why)"
       return failure
     }
+    settings.report(.hostFinished(stage.id, host: host, steps: steps.count, seconds: settings.wallClock() - start))
+    var taken = failure.takenBack(host, before: before, now: await observe())
+    if !changesVersion(stage) {
+      taken.code = failure.code
+      taken.fix = "correct the configuration, or whatever else caused it, and run the same command again"
+    }
+    return taken
+  }
+
+  /// Waits for a member that its host cannot wait for: in its former unit it may have no metrics listener.
+  ///
+  /// - Returns: Why it does not serve; nil: it does.
+  private func silence(of host: String) async -> RunFailure? {
+    let deadline = ContinuousClock.now + Self.formerUnitPatience
+    while let why = await observe()[host]?.health.reason {
+      guard ContinuousClock.now < deadline, (try? await Task.sleep(for: .seconds(1))) != nil else {
+        return RunFailure(host: host, code: "host.await", what: "the member does not serve", why: why)
+      }
+    }
+    return nil
   }
 }
 

@@ -322,13 +322,16 @@ struct PlanExecution: Sendable {
         await moveLeader(
           awayFrom: host.host, stage.id, sparing: Set(stage.hosts[index...].map(\.host)), others.observation)
       }
-      if !stage.undoing.isEmpty, index == stage.hosts.count - 1, others.observation.movesOnWithLastMember {
+      if changesVersion(stage), !stage.undoing.isEmpty, index == stage.hosts.count - 1,
+        others.observation.movesOnWithLastMember
+      {
         settings.report(.lastMember(stage.id, host: host.host))
       }
-      switch await runSteps(of: host, stage.id, result.slots) {
+      var progress = TurnProgress()
+      switch await runSteps(of: host, stage.id, result.slots, &progress) {
       case .success(let own): result.take(own, of: host.host)
       case .failure(let failure):
-        result.failures.append(await takenBack(host.host, stage, failure, before: others.observation))
+        result.failures.append(await takenBack(host.host, stage, failure, progress, before: others.observation))
         // If the others continue after a failure, because certificates are about to expire on all hosts, they wait
         // only if the member may have been harmed.
         let served = others.observation.members.contains { $0.host == host.host && $0.health.isHealthy }
@@ -339,6 +342,7 @@ struct PlanExecution: Sendable {
         return
       }
     }
+    if stage.id == .update, let seen, seen.movesOnWithLastMember { await awaitClusterVersion(since: seen) }
   }
 }
 

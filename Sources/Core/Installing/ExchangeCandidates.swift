@@ -3,12 +3,15 @@ struct ExchangeCandidates {
   let assessment: ClusterAssessment
   /// See ``OperationTraits/looksForNewerPrograms``.
   let looksForNewer: Bool
+  /// Whether only hosts whose members join get other programs.
+  var isOnlyForJoining = false
 
   /// - Returns: The exchanges by host name, and a warning about each program that stays because somebody has changed it.
   func find(in input: PlanInput) async throws -> (exchanges: [String: ProgramExchange], changed: [Finding]) {
     guard input.isFounded else { return ([:], []) }
     var exchanges: [String: ProgramExchange] = [:]
     for host in input.hosts where host.unreadableInstalledRecord(.error) == nil {
+      guard !isOnlyForJoining || input.joins(host) else { continue }
       var exchange = ProgramExchange(programs: try await programs(of: host, in: input))
       for need in host.service.needs where !need.isMet && host.isHealthy {
         if case .image(let name) = need.kind { exchange.images.append(name) }
@@ -52,7 +55,9 @@ struct ExchangeCandidates {
         name: name, path: path, present: need.seen ?? recorded, version: need.version, questions: questions)
       // If a member does not answer, nobody knows which version wrote its data, and an older etcd may not start with it.
       let keepsData = input.runningVersions[host.host.name] != nil || need.seen?.minorText == need.version?.minorText
-      if program.isMember ? host.programDecidesVersion && need.version != nil && keepsData : host.isHealthy {
+      if program.isMember
+        ? host.programDecidesVersion && need.version != nil && keepsData : host.isHealthy || input.joins(host)
+      {
         programs.append(program)
       }
     }

@@ -18,7 +18,8 @@ struct ExchangePreparation {
   func input(
     insteadOf first: PlanInput, of survey: ClusterRun.SurveyResult, for operation: any Operation
   ) async throws -> PlanInput? {
-    let search = ExchangeCandidates(assessment: assessment, looksForNewer: request.traits.looksForNewerPrograms)
+    var search = ExchangeCandidates(assessment: assessment, looksForNewer: request.traits.looksForNewerPrograms)
+    search.isOnlyForJoining = !request.traits.exchangesPrograms
     let (wanted, changed) = try await search.find(in: first)
     var staying = first
     staying.findings += changed
@@ -26,7 +27,7 @@ struct ExchangePreparation {
 
     let assumed = try await input(with: wanted, of: survey, besides: changed)
     let trial = operation.plan(for: assumed)
-    let names = trial.stages.filter { $0.id == .update }.flatMap(\.hosts).map(\.host)
+    let names = trial.stages.filter { $0.id == .update || $0.id == .joining }.flatMap(\.hosts).map(\.host)
     let due = assumed.hosts.filter { names.contains($0.host.name) && wanted[$0.host.name] != nil }
     guard !trial.isRefused, !due.isEmpty else { return assumed }
 

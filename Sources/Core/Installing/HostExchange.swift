@@ -144,6 +144,9 @@ extension PlanInput {
     hosts.contains { $0.host.name == host && $0.isExchangingRuntime }
   }
 
+  /// Whether a host gets other programs, or an exchange there must be finished.
+  func isExchanging(on host: String) -> Bool { exchanges[host]?.planned != nil || isExchangingRuntime(on: host) }
+
   /// Puts a host with an interrupted exchange first. Its kubelet may wake up, and restart its member at another one's turn.
   func unfinishedFirst(_ turns: [HostSteps]) -> [HostSteps] {
     turns.filter { isExchangingRuntime(on: $0.host) } + turns.filter { !isExchangingRuntime(on: $0.host) }
@@ -151,16 +154,12 @@ extension PlanInput {
 }
 
 extension Stage {
-  /// The stage with what it needs if programs are exchanged at the members' turns: their source, and a way back.
+  /// The stage with the source of programs, if some are exchanged at the members' turns.
   func exchangingPrograms(of input: PlanInput) -> Stage {
-    let exchanging = hosts.filter { input.exchanges[$0.host]?.planned != nil || input.isExchangingRuntime(on: $0.host) }
-    guard !exchanging.isEmpty else { return self }
+    guard hosts.contains(where: { input.isExchanging(on: $0.host) }) else { return self }
     var stage = self
     stage.hosts = input.unfinishedFirst(hosts)
     stage.rules.append(.bringsPrograms)
-    if case .oneAtATime = rollout {
-      stage.undoing = exchanging.compactMap { MemberUndoing(input: input).steps(for: $0) }
-    }
     return stage
   }
 }

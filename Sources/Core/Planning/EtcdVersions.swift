@@ -135,7 +135,7 @@ struct EtcdVersions {
     let isWanted = input.hosts.contains { $0.etcdVersion?.minorText == target.minorText }
     return Finding(
       .note, code: "upgrade.going-back", what: "the cluster is going back to etcd \(target.minorText)",
-      why: "somebody ran `etcdctl downgrade enable`; a later version still runs on "
+      why: "a downgrade is enabled; a later version still runs on "
         + later.map(\.host.name).joined(separator: ", "),
       fix: isWanted
         ? "quorate apply takes the others back too, one at a time"

@@ -116,6 +116,8 @@ extension Finding {
       case spared
       /// Its runtime rejects an archive of images.
       case rejectedImages
+      /// Its member still runs in the unit that it is adopted from.
+      case takenOver
       case other
     }
 
@@ -306,6 +308,7 @@ extension Finding.Subject.Host {
       case "await": .awaiting
       case "served": .notServed
       case "import": .rejectedImages
+      case "taken-over": .takenOver
       default: .other
       }
   }

@@ -47,7 +47,7 @@ struct HostDifference {
 /// The steps that start a host's member, and see it healthy.
 extension HostDifference {
   /// What starts the member, if it is not running.
-  var start: [Step] { host.service.needsStart ? host.service.start.map(Step.execute) : [] }
+  var start: [Step] { host.service.needsStart || host.isFailing ? host.service.start.map(Step.execute) : [] }
 
   /// What starts a member that is down, and needs nothing else.
   var startingAgain: HostSteps {

@@ -16,6 +16,9 @@ struct MemberMoves: Sendable {
   var elsewhere: Set<String> { unmounted.union(data.keys) }
   /// The hosts that the cluster's list of members has at another peer URL.
   var addresses: Set<String> = []
+  /// Those of them that are listed by a DNS name, as in an adopted cluster. They stay where they are, and only their URL
+  /// changes.
+  var named: Set<String> = []
   /// The hosts whose members cannot be asked before they are restarted, since clients reach them elsewhere: they come first.
   var unasked: Set<String> = []
   /// What forbids to move them.
@@ -34,7 +37,7 @@ struct MemberMoves: Sendable {
       let flags = observed[host.name]?.memberFlags(host.layout) ?? [:]
       // One that clients reach elsewhere cannot be asked before it is restarted, and counts as down until then.
       let isAsked = facts.observation[host.name]?.memberID != nil
-      if !isAsked, let url = flags["advertise-client-urls"],
+      if !isAsked, let url = flags["advertise-client-urls"], !EtcdURL.hasName(url, port: host.ports.client),
         ClusterFacts.plain(url) != ClusterFacts.plain(host.clientURL)
       {
         moving.insert(host.name)
@@ -42,8 +45,9 @@ struct MemberMoves: Sendable {
       let file = flags["initial-advertise-peer-urls"]
       guard let known = member?.peerURLs ?? (facts.list == nil ? file.map { [$0] } : nil) else { continue }
       if !known.map(ClusterFacts.plain).contains(ClusterFacts.plain(host.peerURL)) { addresses.insert(host.name) }
+      if known.count == 1, EtcdURL.hasName(known[0], port: host.ports.peer) { named.insert(host.name) }
     }
-    moving.formUnion(addresses)
+    moving.formUnion(addresses.subtracting(named))
     unasked = moving
     let staying = spec.hosts.count - moving.count
     guard moving.count > 1, staying < ClusterFacts.quorum(of: spec.hosts.count) else { return }

@@ -7,12 +7,13 @@ extension MemberUpdate {
   }
 
   /// How the cluster learns a member's new address. The others get it before the member restarts. If they are not a
-  /// quorum without it, they can only get it when the member is back, and it reaches them without their help.
+  /// quorum without it, they can only get it when the member is back, and it reaches them without their help. One that
+  /// is listed by a name stays reachable by it, and its old certificate may lack the address: it comes afterwards too.
   func newAddress(_ part: HostDifference) -> (before: [Step], after: [Step]) {
     let host = part.host.host
     guard input.moves.addresses.contains(host.name) else { return ([], []) }
     let step = Step.etcd(.updatePeer(host: host.name, peerURL: host.peerURL))
-    return input.spec.hosts.count > 2 ? ([step], []) : ([], [step])
+    return input.spec.hosts.count > 2 && !input.moves.named.contains(host.name) ? ([step], []) : ([], [step])
   }
 
   /// Stops a member, moves its data to the configuration's folder, and starts it there.
@@ -56,7 +57,8 @@ extension MemberUpdate {
     return parts.compactMap { part in
       let host = part.host.host
       guard !part.manifest.isEmpty, let member = facts.member(on: host.name), let old = member.clientURLs.first,
-        !member.clientURLs.map(ClusterFacts.plain).contains(ClusterFacts.plain(host.clientURL))
+        !member.clientURLs.map(ClusterFacts.plain).contains(ClusterFacts.plain(host.clientURL)),
+        !(EtcdURL.hasName(old, port: host.ports.client) && host.serverSANs.contains(EtcdURL(old)?.host ?? ""))
       else { return nil }
       return Finding(
         .warning, code: "members.client-endpoint", host: host.name,

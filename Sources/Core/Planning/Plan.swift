@@ -118,6 +118,9 @@ public struct HostSteps: Sendable, Codable, Hashable {
   /// What undoes the changes in etcd if one of the later ``steps`` fails. Not carried out if the user stopped the
   /// run, because the next run continues then.
   public var undo: [Step] = []
+  /// In ``Stage/undoing``, what each step takes back: the index of a step among ``ownSteps`` of the host's turn. A step is
+  /// carried out only if the turn got that far. Nil in plans of earlier versions.
+  var takesBack: [Int]?
 
   /// Makes a value.
   public init(host: String, steps: [Step]) {

@@ -31,6 +31,8 @@ struct PlanInput: Sendable {
   var membership: Membership?
   /// Members whose address or data folder is another one than the configuration's.
   var moves = MemberMoves()
+  /// Hosts whose members end at every start, and are worth another one now.
+  var retrying: Set<String> = []
   /// Hosts that leave the configuration and can be reached.
   var departing: [DepartingHost] = []
   /// Every host that is not the configuration's and that the plan has to do with.
@@ -68,6 +70,8 @@ struct HostInput: Sendable {
   var programDecidesVersion: Bool { existing.etcdVersion != nil }
   /// Whether its member answers that it is healthy.
   var isHealthy: Bool
+  /// Whether its member ends at every start. Its service manager may wait long before the next one.
+  var isFailing: Bool { !isHealthy && service.findings.contains { $0.subject == .member(.failing) } }
 
   func seen(_ path: String) -> ObservedFile { observed.answers.file(path) }
 
@@ -115,6 +119,14 @@ struct PairState: Sendable, Hashable {
 extension PlanInput {
   /// Whether the cluster exists.
   var isFounded: Bool { identity.phase == .existing }
+
+  /// Whether a host's member joins the cluster, or joins it again.
+  func joins(_ host: HostInput) -> Bool { membership?.joining.contains { $0.host == host.host.name } == true }
+
+  /// Whether a host's member is adopted, and Quorate does not run it yet.
+  func isAdopting(_ host: HostInput) -> Bool {
+    spec.adopted != nil && (host.observed.record(host.host.layout) == nil || FormerUnit(host) != nil)
+  }
 
   /// Whether a program on the host decides its member's version, and this run does not replace that program.
   func keepsProgram(_ host: HostInput) -> Bool {

@@ -159,9 +159,14 @@ struct Preflight {
   /// none confirms it.
   private func unadoptable(_ host: HostSpec) -> Finding? {
     let own = members[host.name]?.clusterID
-    let wanted = identity.clusterID ?? ""
+    // A restore makes a cluster that has no id yet.
+    let wanted = identity.clusterID ?? spec.adopted?.clusterID ?? ""
     let isListed = members.members.compactMap(\.memberList).contains { list in
-      list.header.clusterID.description == wanted && list.members.contains { $0.peerURLs.contains(host.peerURL) }
+      list.header.clusterID.description == wanted
+        && list.members.contains { member in
+          member.peerURLs.contains(host.peerURL)
+            || member.name == host.name && member.peerURLs.contains { EtcdURL.hasName($0, port: host.ports.peer) }
+        }
     }
     if let own, own.description != wanted {
       return Finding(

@@ -226,7 +226,9 @@ public actor ClusterRun {
     }
     let completed = try await request.operation.completed(by: self, &input)
     var plan = completed.plan(for: input)
-    if request.traits.exchangesPrograms, !plan.onlyResumes, let supply = settings.programSupply {
+    if request.traits.exchangesPrograms || request.traits.changesMembers, !plan.onlyResumes,
+      let supply = settings.programSupply
+    {
       let exchange = ExchangePreparation(assessment: assessment, supply: supply, request: request)
       if var exchanging = try await exchange.input(insteadOf: input, of: survey, for: completed) {
         exchanging.installations = input.installations

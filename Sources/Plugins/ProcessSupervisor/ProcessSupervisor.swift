@@ -58,9 +58,12 @@ public struct ProcessSupervisor: ServiceManager {
       HostCommand(
         ["sh", files.script, action, files.unit], timeoutSeconds: seconds, summary: "\(action) member \(host.name)")
     }
+    let state = answers.file(files.state).text
+    let isWaiting = running.isSupervised && running.arguments == nil && state?.hasPrefix("failing: ") == true
     var reply = ServiceReply(
       files: [DesiredFile(path: files.script, mode: 0o700, content: .bytes(Self.script))],
-      start: [command("start", seconds: 30)], needsStart: !running.isSupervised,
+      start: [isWaiting ? Self.startAtOnce(files, host) : command("start", seconds: 30)],
+      needsStart: !running.isSupervised,
       restart: [command("restart", seconds: 90)], diagnosis: SupervisedDiagnosis.diagnosis(files),
       restartUnchanged: [command("restart", seconds: 90)],
       hardeningRestarts: false, stop: [Self.stop(files, host)], traces: files.traces)
@@ -87,10 +90,21 @@ public struct ProcessSupervisor: ServiceManager {
             fix: ""))
       }
     }
-    if let finding = Self.finding(of: member, state: answers.file(files.state).text, running: running, log: files.log) {
+    if let finding = Self.finding(of: member, state: state, running: running, log: files.log) {
       reply.findings.append(finding)
     }
     return reply
+  }
+
+  /// Starts a member whose supervisor waits before the next attempt, for up to half a minute. One that has come up since
+  /// (by its state, $3) is left alone.
+  private static func startAtOnce(_ files: Files, _ host: HostSpec) -> HostCommand {
+    HostCommand(
+      [
+        "sh", "-c", #"if grep -q '^failing: ' "$3"; then a=restart; else a=start; fi; exec sh "$1" "$a" "$2""#,
+        "quorate",
+        files.script, files.unit, files.state,
+      ], timeoutSeconds: 90, summary: "start member \(host.name)")
   }
 
   /// Stops the member of the unit file $2 with the supervisor's script ($1). Without the script, there never was a

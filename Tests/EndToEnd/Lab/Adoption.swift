@@ -186,6 +186,73 @@ extension OnTheLab {
       #expect(try await someone.quorate("health").status == 0)
     }
 
+    @Test(.long)
+    func `A cluster with a configuration file and names in its URLs is adopted, and a failed take-over is given back`()
+      async throws
+    {
+      let someone = try await blank()
+      try await foundUnits(isPlain: false)
+      // Its members have no metrics listener, and now their hosts cannot ask them either.
+      for host in Lab.hosts { try await host.shell("rm /usr/bin/curl /usr/bin/openssl") }
+      let adopt = try await adopt(someone)
+      try #require(adopt.status == 0, "\(adopt.everything)")
+      let health = try await someone.quorate("health")
+      #expect(health.status == 0, "\(health.everything)")
+      let plan = try await someone.quorate("plan")
+      #expect(plan.status == 0, "\(plan.everything)")
+      #expect(plan.errorOutput.contains("will no longer listen on http://127.0.0.1:2379"), "\(plan.everything)")
+
+      let file = try someone.read("cluster.yaml")
+      try someone.write(file.replacing("extraArgs:\n", with: "extraArgs:\n      cipher-suites: NONE\n"), to: "bad.yaml")
+      let failed = try await someone.quorate("apply", "--file", "bad.yaml", "--yes")
+      #expect(failed.errorOutput.contains("it was rolled back, and runs as before"), "\(failed.everything)")
+      #expect(try await units(on: Lab.hosts[0]) == "inactive disabled active enabled")
+
+      let ssl = "/etc/ssl/etcd/ssl"
+      let traffic = try await writing(someone, ssl + "/ca.pem", ssl + "/member-host0", [".pem", "-key.pem"])
+      let apply = try await someone.quorate("apply", "--yes")
+      #expect(apply.status == 0, "\(apply.everything)")
+      try await traffic.expectAllIsWell()
+      for host in Lab.hosts { #expect(try await units(on: host) == "active enabled inactive disabled") }
+      #expect(try await someone.quorate("plan", "--detailed-exit-code").status == 0)
+    }
+
+    @Test(.long, arguments: [true, false])
+    func `An adopted cluster is restored before its first apply, whether it serves or is down`(_ serves: Bool)
+      async throws
+    {
+      let someone = try await blank()
+      try await foundUnits()
+      try #require(try await adopt(someone).status == 0)
+      let saved = try await someone.quorate("snapshot", "save", "backup.db")
+      try #require(saved.status == 0, "\(saved.everything)")
+      for host in Lab.hosts where !serves { try await host.shell("systemctl stop etcd.service") }
+      let restored = try await someone.quorate("restore", "backup.db", "--cluster", "prod")
+      #expect(restored.status == 0, "\(restored.everything)")
+      for host in Lab.hosts { #expect(try await units(on: host) == "active enabled inactive disabled") }
+      let value = try await Lab.hosts[2].shell(
+        "cd /etc/kubernetes/pki/etcd; ETCDCTL_API=3 etcdctl --endpoints https://\(Lab.hosts[2].address):2379 --cacert ca.crt "
+          + "--cert healthcheck-client.crt --key healthcheck-client.key get --print-value-only kept")
+      #expect(value == "yes\n")
+    }
+
+    @Test(.long) func `A cluster made by the guide is restored before its first apply`() async throws {
+      let someone = try await blank()
+      try await Lab.call("guide")
+      try #require(try await adopt(someone).status == 0)
+      try #require(try await someone.quorate("snapshot", "save", "backup.db").status == 0)
+      let restored = try await someone.quorate("restore", "backup.db", "--cluster", "prod")
+      #expect(restored.status == 0, "\(restored.everything)")
+      #expect(try await someone.quorate("plan", "--detailed-exit-code").status == 0)
+    }
+
+    /// Whether Quorate's unit is active and enabled, then the same of the adopted one.
+    private func units(on host: LabHost) async throws -> String {
+      try await host.shell(
+        "for u in quorate-etcd etcd; do systemctl is-active $u || true; systemctl is-enabled $u || true; done"
+      ).split(separator: "\n").joined(separator: " ")
+    }
+
     @Test func `After a reset, hosts have the files they had before, and no others`() async throws {
       let someone = try await Lab.blank()
       let before = try await lists()
@@ -214,8 +281,14 @@ extension OnTheLab {
 
     /// Makes three members as kubespray does: `/etc/ssl/etcd/ssl`, `/etc/etcd.env`, `etcd.service`, the CA's key on
     /// every host, and no metrics listener.
-    private func foundUnits() async throws {
-      let list = Lab.hosts.enumerated().map { "etcd\($0 + 1)=https://\($1.address):2380" }.joined(separator: ",")
+    ///
+    /// - Parameter isPlain: If not, etcd reads a configuration file, with names in its URLs and a listener without TLS.
+    private func foundUnits(isPlain: Bool = true) async throws {
+      let list = Lab.hosts.enumerated().map {
+        "etcd\($0 + 1)=https://\(isPlain ? $1.address : $1.name + ".etcd.test"):2380"
+      }
+      .joined(separator: ",")
+      let resolving = Lab.hosts.map { "\($0.address) \($0.name).etcd.test" }.joined(separator: "\n")
       let names = Lab.hosts.map { "IP:\($0.address)" }.joined(separator: ",")
       let authority = try await Lab.hosts[0].shell(
         """
@@ -230,7 +303,7 @@ extension OnTheLab {
               """
               mkdir -p /etc/ssl/etcd/ssl; cd /etc/ssl/etcd/ssl
               echo '\(authority)' | base64 -d | tar x
-              printf 'subjectAltName=DNS:localhost,DNS:\(host.name),DNS:etcd.example.com,\(names),IP:127.0.0.1\\nextendedKeyUsage=serverAuth,clientAuth\\n' > ext
+              printf 'subjectAltName=DNS:localhost,DNS:\(host.name),DNS:\(host.name).etcd.test,DNS:etcd.example.com,\(names),IP:127.0.0.1\\nextendedKeyUsage=serverAuth,clientAuth\\n' > ext
               openssl req -newkey rsa:2048 -nodes -keyout member-\(host.name)-key.pem -subj /CN=etcd-member-\(host.name) -out req 2>/dev/null
               openssl x509 -req -in req -CA ca.pem -CAkey ca-key.pem -CAcreateserial -days 3000 -extfile ext -out member-\(host.name).pem 2>/dev/null
               rm -f ext req ca.srl; chown -R etcd: .; chmod 700 /etc/ssl/etcd/ssl
@@ -256,14 +329,31 @@ extension OnTheLab {
               ETCD_PEER_KEY_FILE=/etc/ssl/etcd/ssl/member-\(host.name)-key.pem
               ETCD_PEER_CLIENT_CERT_AUTH=True
               END
+              echo '\(resolving)' >>/etc/hosts
+              cat >/etc/etcd.yaml <<END
+              name: etcd\(index + 1)
+              data-dir: /var/lib/etcd
+              heartbeat-interval: 150
+              listen-client-urls: 'https://\(host.address):2379,http://127.0.0.1:2379'
+              listen-peer-urls: https://0.0.0.0:2380
+              advertise-client-urls: https://\(host.name).etcd.test:2379
+              initial-advertise-peer-urls: https://\(host.name).etcd.test:2380
+              initial-cluster: \(list)
+              client-transport-security: &tls
+                cert-file: /etc/ssl/etcd/ssl/member-\(host.name).pem
+                key-file: /etc/ssl/etcd/ssl/member-\(host.name)-key.pem
+                trusted-ca-file: /etc/ssl/etcd/ssl/ca.pem
+                client-cert-auth: true
+              peer-transport-security: *tls
+              END
               # Debian's package is masked by a link there.
               rm -f /etc/systemd/system/etcd.service
               cat >/etc/systemd/system/etcd.service <<END
               [Service]
               Type=notify
               User=etcd
-              EnvironmentFile=/etc/etcd.env
-              ExecStart=/usr/bin/etcd
+              \(isPlain ? "EnvironmentFile=/etc/etcd.env" : "")
+              ExecStart=/usr/bin/etcd \(isPlain ? "" : "--config-file /etc/etcd.yaml")
               Restart=always
               [Install]
               WantedBy=multi-user.target

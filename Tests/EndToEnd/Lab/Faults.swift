@@ -123,6 +123,26 @@ extension OnTheLab {
       for host in Lab.hosts.dropFirst() { try await host.shell("! pidof etcd") }
     }
 
+    @Test(.long) func `A manifest that the kubelet refuses is taken back`() async throws {
+      let someone = try await Lab.founded(altering: true)
+      let plugins = OutsidePlugins.folder(of: someone)
+      try FileManager.default.createDirectory(at: plugins, withIntermediateDirectories: true)
+      for name in ["python-pod-change.py", "python-pod-change.yaml"] {
+        try FileManager.default.copyItem(
+          at: Repository.folder.appending(path: "examples/plugins/python-pod-change/" + name),
+          to: plugins.appending(path: name))
+      }
+      let file = try someone.read("cluster.yaml")
+      try someone.write(
+        file.replacing("{plugin: static-pod}", with: "{plugin: python-pod-change, with: {memory: 4GB}}"), to: "bad.yaml"
+      )
+      let failed = try await someone.quorate("apply", "--file", "bad.yaml", "--yes")
+      #expect(failed.status == 1)
+      #expect(failed.errorOutput.contains("it was rolled back, and runs as before"), "\(failed.everything)")
+      #expect(try await Lab.etcdctl(0, "put after 'the rollback'") == "OK\n")
+      #expect(try await someone.quorate("plan", "--detailed-exit-code").status == 0)
+    }
+
     @Test(.long) func `A kubelet restart during an update does not change the result`() async throws {
       let someone = try await Lab.founded(altering: true)
       let traffic = try await Lab.traffic([0, 1, 2], of: someone)

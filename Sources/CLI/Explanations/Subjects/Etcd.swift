@@ -119,6 +119,11 @@ extension ExplanationSubject {
       A member was added to the cluster and has never started.
       fix: Run `quorate apply`, which starts it.
 
+      etcd.member-peer-name
+      The other members reach a member by a DNS name, as they did before it was adopted. Quorate knows members by
+      their addresses.
+      fix: Run `quorate apply`. It changes the URL, one member at a time, and keeps the name in the certificates.
+
       etcd.member-peer-url
       The other members reach a member at another address than the configuration has.
       fix: Run `quorate apply`, which moves the member there. If it should not move, correct its address in the

@@ -18,8 +18,9 @@ extension ExplanationSubject {
       fix: Go to the release that the error names.
 
       upgrade.going-back
-      Somebody has asked etcd to go back to an earlier version, and some members still run the later one.
-      fix: Finish it as the note says, or end it with `etcdctl downgrade cancel`.
+      A downgrade is enabled, and some members still run the later version. A snapshot that was taken during a downgrade
+      brings it back when it is restored.
+      fix: Run `quorate upgrade --to VERSION`: with the earlier version to finish it, with the later one to cancel it.
 
       upgrade.learner
       A member has no vote. An upgrade begins only when all members have one.
@@ -69,6 +70,11 @@ extension ExplanationSubject {
       upgrade.unknown-path
       Quorate does not know etcd's instructions for this version. They may ask for a certain version first.
       fix: Read them at https://etcd.io/docs/latest/upgrades/ before you continue.
+
+      upgrade.unsettled
+      All members run the new version, but the cluster or a member's storage has not switched to it. That usually takes
+      seconds. Until then, etcd refuses a downgrade.
+      fix: Check `quorate health`, and the leader's log.
 
       upgrade.way-back
       Until when you can go back, and how to go back afterwards.

@@ -21,6 +21,18 @@ struct Apply: Operation {
     return traits
   }
 
+  /// Finds the failing members to start again: all but those with damaged data, which no start repairs.
+  func completed(by run: ClusterRun, _ cluster: inout PlanInput) async throws -> any Operation {
+    let assessment = await run.assessment
+    for host in cluster.hosts where host.isFailing {
+      guard let session = assessment.sessions[host.host.name], let diagnosis = host.service.diagnosis,
+        !(await assessment.cause(on: session, diagnosis, withReasons: true).isDataDamaged)
+      else { continue }
+      cluster.retrying.insert(host.host.name)
+    }
+    return self
+  }
+
   func plan(for cluster: PlanInput) -> Plan { ApplyPlanner(input: cluster).plan() }
 }
 

@@ -19,7 +19,7 @@ struct ApplyPlanner {
     let resuming = InterruptedWork(input: input).stages()
     var findings =
       input.findings + installing.findings + versions.change + versions.releaseChange(parts)
-      + versions.unfitPrograms + versions.exchangedPrograms + adoptedDays
+      + versions.unfitPrograms + versions.exchangedPrograms + adoptedDays + adoptedListeners
       + input.hosts.compactMap { ClosedFolders(host: $0).finding }
     // If an interrupted exchange has left the runtime down, this plan starts it, or puts the earlier one back.
     findings.removeAll { $0.subject == .host(.lacks) && input.isExchangingRuntime(on: $0.host) }
@@ -56,6 +56,13 @@ struct ApplyPlanner {
           + "\(input.now.days(until: first.end).daysText)",
         why: "quorate apply replaces it in time; to have that done automatically: quorate certs timer --renew")
     ]
+  }
+
+  /// The listeners that adopted static pods lose. For a unit, its service manager knows the flags, and says so.
+  private var adoptedListeners: [Finding] {
+    input.hosts.filter { input.isAdopting($0) && $0.host.adopted == nil }.flatMap {
+      LostListeners.findings($0.observed.memberFlags($0.host.layout), on: $0.host)
+    }
   }
 
   // MARK: a cluster that is not there yet
@@ -112,7 +119,7 @@ struct ApplyPlanner {
     _ parts: [HostDifference], _ right: inout [String: [String]], _ findings: inout [Finding]
   ) -> [Stage] {
     if input.membership?.isSettled ?? true, let reviving = reviving(parts) { return [reviving] }
-    let starting = starting(parts)
+    let starting = starting(parts.filter(members.isDown))
     let membership = MembershipStages(input: input)
     let (changes, joined) = membership.stages(after: starting.map(\.id), &right)
     findings += membership.forbiddingToJoin(parts, starting: starting)
@@ -120,7 +127,9 @@ struct ApplyPlanner {
     let updating = updating(parts, joined: joined, after: (starting + guarded).map(\.id))
     if !changes.isEmpty { findings += downtime(updating) }
     findings += members.changedClientEndpoints(parts)
-    return starting + guarded + updating
+    let stages = starting + guarded + updating
+    // The cause may be fixed by now. If it is not, it must not hold up other work.
+    return stages.isEmpty ? self.starting(parts.filter { input.retrying.contains($0.host.host.name) }) : stages
   }
 
   /// That the gate would close half way: one or two members are left, and each is restarted with the new list.
@@ -140,8 +149,7 @@ struct ApplyPlanner {
   }
 
   /// Members that are down and need nothing but to be started. Alone, each of them might wait for the others.
-  private func starting(_ parts: [HostDifference]) -> [Stage] {
-    let down = parts.filter(members.isDown)
+  private func starting(_ down: [HostDifference]) -> [Stage] {
     guard !down.isEmpty else { return [] }
     return [Stage(id: .starting, after: [], rollout: .together, hosts: down.map(\.startingAgain))]
   }
@@ -161,6 +169,9 @@ struct ApplyPlanner {
       id: .update, after: after, rollout: .oneAtATime(gate: input.gate),
       certificates: changed.flatMap(\.orders), hosts: changed.map(members.steps) + joined)
     stage.keeping = changed.keeping
+    // A member that did not serve before gains nothing from its old files, unless its programs are half replaced.
+    let undone = changed.filter { $0.host.isHealthy || input.isExchanging(on: $0.host.host.name) }
+    stage.undoing = undone.compactMap { MemberUndoing(input: input).steps(for: members.steps($0)) }
     return [stage.exchangingPrograms(of: input)]
   }
 

@@ -16,7 +16,9 @@ struct MembershipStages {
     let names = membership.joining.map(\.host)
     // A member that joins must know the others by the addresses that the cluster has (etcd `cluster_util.go`,
     // `ValidateClusterAndAssignIDs`).
-    let moving = input.spec.hosts.map(\.name).filter { input.moves.addresses.contains($0) && !names.contains($0) }
+    let moving = input.spec.hosts.map(\.name).filter {
+      input.moves.addresses.subtracting(input.moves.named).contains($0) && !names.contains($0)
+    }
     if let first = moving.first {
       return [
         Finding(
@@ -85,6 +87,7 @@ struct MembershipStages {
       id: .joining, after: [], rollout: .oneAtATime(gate: adding), certificates: parts.flatMap(\.0.orders),
       hosts: parts.map { join($0, $1, membership) })
     stage.keeping = parts.map(\.0).keeping
+    if stage.hosts.contains(where: { input.isExchanging(on: $0.host) }) { stage.rules.append(.bringsPrograms) }
     add(stage)
     // The numbers were checked: the remaining members are a quorum.
     add(
@@ -165,10 +168,13 @@ struct MembershipStages {
       .etcd(.awaitCaughtUp(host: host.name, seconds: seconds)), .etcd(.promote(host: host.name)),
     ]
     let serving: [Step] = [.awaitHealth(endpoint: host.metricsEndpoint, seconds: 180, restarted: false)]
+    // A host that was out for a while may have older programs than the others.
+    let exchange = HostExchange(of: part.host, in: input)
+    let preparing: [Step] =
+      (exchange.map { $0.before + $0.activation } ?? []) + part.service + part.folders + part.files
+    let finishing: [Step] = part.hardening + part.leftovers + (exchange?.after ?? [])
     var entry = HostSteps(
-      host: host.name,
-      steps: before + part.service + part.folders + part.files + starting + voting + disarming + serving
-        + part.hardening + part.leftovers)
+      host: host.name, steps: before + preparing + starting + voting + disarming + serving + finishing)
     entry.undo =
       [.etcd(.removeLearner(host: host.name, peerURL: host.peerURL))] + stop + [.setAside(host, at: input.now)]
     return entry

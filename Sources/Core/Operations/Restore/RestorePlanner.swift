@@ -43,8 +43,9 @@ struct RestorePlanner {
       HostComparison(input: input).difference(of: $0, right: &right[$0.host.name, default: []])
     }
     // If a member is down anyway, it gets what it lacks first; for one that serves, there are other commands.
-    let down = parts.filter { !$0.host.isHealthy }
-    for part in parts where part.host.isHealthy && (!part.orders.isEmpty || part.changesService) {
+    // But one that is still to be taken over is taken over by the restore.
+    let isReadied = { (part: HostDifference) in !part.host.isHealthy || input.isAdopting(part.host) }
+    for part in parts where !isReadied(part) && (!part.orders.isEmpty || part.changesService) {
       findings.append(
         Finding(
           .error, code: "restore.not-ready", host: part.host.host.name,
@@ -69,9 +70,9 @@ struct RestorePlanner {
       add(.finishing) { input.restoreProgress(of: $0.host) == .done ? [] : recordOnly($0) + cleared($0, id) }
       return input.plan(for: RestoreRequest.goal, stages, findings: findings)
     }
-    stages += down.readying
+    stages += parts.filter(isReadied).readying
     add(.preparing) { preparing($0, id) }
-    add(.stopping) { part in part.host.service.stop.map(Step.execute) }
+    add(.stopping) { part in ((FormerUnit(part.host)?.ending ?? []) + part.host.service.stop).map(Step.execute) }
     add(.restoring) { restoring($0, id) }
     let nodes = RestoredControlPlane(input: input)
     if let stage = nodes.stage(after: stages.map(\.id)) { stages.append(stage) }
@@ -266,7 +267,7 @@ struct RestorePlanner {
 }
 
 extension [HostDifference] {
-  /// What runs the members, certificates and folders, on hosts whose members are down and may have been reinstalled:
+  /// What runs the members, certificates and folders, on hosts that may have been reinstalled, or are adopted:
   /// the cluster's own files come with the data. Meanwhile, no member may be started without its data.
   var readying: [Stage] {
     var stages: [Stage] = []
@@ -275,7 +276,9 @@ extension [HostDifference] {
       stages.append(
         Stage(
           id: .service, after: [], rollout: .together,
-          hosts: service.map { HostSteps($0, $0.host.service.stop.map(Step.execute) + $0.service) }))
+          hosts: service.map {
+            HostSteps($0, ($0.host.isHealthy ? [] : $0.host.service.stop.map(Step.execute)) + $0.service)
+          }))
     }
     let files = filter { !$0.orders.isEmpty }
     if !files.isEmpty {

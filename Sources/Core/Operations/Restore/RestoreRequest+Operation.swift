@@ -42,7 +42,8 @@ extension RestoreRequest: Operation {
 
   func completed(by run: ClusterRun, _ cluster: inout PlanInput) async throws -> any Operation {
     guard !cluster.hosts.isEmpty else { return self }
-    await cluster.recognizeOwnData(members: contents.members.compactMap(\.id), by: run.assessment)
+    await cluster.recognizeOwnData(
+      members: contents.members.compactMap(\.id), adopted: cluster.spec.adopted, by: run.assessment)
     if restartsControlPlane == true { cluster.includeControlPlane() }
     return await raising(on: cluster, by: run.assessment)
   }

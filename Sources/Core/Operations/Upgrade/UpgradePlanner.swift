@@ -32,7 +32,6 @@ struct UpgradePlanner {
       // The leader last: a version that the followers do not run yet never leads before it must.
       plan.stages[index].hosts.sort { left, right in left.host != leader && right.host == leader }
       plan.stages[index].hosts = input.unfinishedFirst(plan.stages[index].hosts)
-      plan.stages[index].undoing = plan.stages[index].hosts.compactMap { MemberUndoing(input: input).steps(for: $0) }
     }
     lead(to: request.etcd, &plan.stages)
     plan.stages = SnapshotFirst(input: input).before(plan.stages, findings: &plan.findings)
