@@ -9,8 +9,9 @@ LAB=$REPOSITORY/Tests/Lab
 
 # A lab of its own beside the tests'.
 export QUORATE_LAB_NAME=${QUORATE_LAB_NAME:-bench} QUORATE_LAB_NET=${QUORATE_LAB_NET:-10.78.0}
-# The release that the figures and limits in docs/benchmarks.md are for.
-export QUORATE_LAB_KUBERNETES=${QUORATE_LAB_KUBERNETES:-1.20.2}
+LAB_CACHE=${QUORATE_LAB_CACHE:-/var/tmp/quorate-lab}
+# The release that the comparisons with the guide and with Ansible are for, and the one in the README.
+OLD_KUBERNETES=${QUORATE_LAB_KUBERNETES:-1.20.2} README_KUBERNETES=1.33.4
 
 die() {
   echo "bench: $*" >&2
@@ -46,21 +47,21 @@ build_all() {
   if [[ " ${cases[*]} " == *" plugins "* ]]; then
     QUORATE_PLUGIN_LIBRARIES=1 "$REPOSITORY/scripts/build" --configuration release --product quorate-openssl >&2
   fi
-  [[ " ${cases[*]} " != *" processor-time "* ]] || build_released
+  [[ " ${cases[*]} " != *" whole-install "* ]] || build_baseline
 }
 
-# build_released: the program of format 1, to compare with; once. QUORATE_RELEASED names one that is built already.
-build_released() {
-  local commit=7d64ead folder=$REPOSITORY/.build/released
-  RELEASED=${QUORATE_RELEASED:-$folder/quorate}
-  [ ! -x "$RELEASED" ] || return 0
-  [ -z "${QUORATE_RELEASED:-}" ] || die "$RELEASED cannot be run"
+# build_baseline: the earlier program to compare with; once. QUORATE_BASELINE names one that is built already.
+build_baseline() {
+  local commit=c080bfc2 folder=$REPOSITORY/.build/baseline
+  BASELINE=${QUORATE_BASELINE:-$folder/quorate}
+  [ ! -x "$BASELINE" ] || return 0
+  [ -z "${QUORATE_BASELINE:-}" ] || die "$BASELINE cannot be run"
   say "building the program of commit $commit"
   rm -rf "$folder"
   mkdir -p "$folder/source"
   git -C "$REPOSITORY" archive "$commit" | tar -x -C "$folder/source"
   "$folder/source/scripts/build" --configuration release --product quorate >&2
-  ln -s "$(swift build --package-path "$folder/source" --configuration release --show-bin-path)/quorate" "$RELEASED"
+  ln -s "$(swift build --package-path "$folder/source" --configuration release --show-bin-path)/quorate" "$BASELINE"
 }
 
 # begin: a folder for this benchmark; journals and all else that quorate keeps go there too.
@@ -80,12 +81,20 @@ begin() {
 end() {
   local status=$?
   trap - EXIT
+  stop_servers
   ! declare -F stop_members >/dev/null || stop_members
-  [ -z "${SERVERS[*]:-}" ] || kill "${SERVERS[@]}" || true
-  [ -z "${LAB_IS_UP:-}" ] || [ -n "$keep" ] || "$LAB/down" >&2
+  [ -n "$keep" ] || lab_down
   [ "$status" = 0 ] || [ ! -s "$LOG" ] || say "what was said meanwhile is in $LOG"
   rm -rf "$WORK"
   exit "$status"
+}
+
+# stop_servers: ends the processes in SERVERS.
+stop_servers() {
+  [ -n "${SERVERS[*]:-}" ] || return 0
+  kill "${SERVERS[@]}" || true
+  wait "${SERVERS[@]}" 2>>"$LOG" || true
+  SERVERS=()
 }
 
 # times USUAL QUICK: how often, for this case.
@@ -152,16 +161,20 @@ stage_seconds() {
 
 # --- the lab ---------------------------------------------------------------------------------------------------------
 
-# need_lab ready|bare: three hosts that have what a member needs, or have not, in place of those of the other kind.
-need_lab() {
-  local options=()
-  [ "${LAB_IS_UP:-}" != "$1" ] || return 0
+lab_down() {
   [ -z "${LAB_IS_UP:-}" ] || "$LAB/down" >&2
   LAB_IS_UP=
+}
+
+# need_lab ready|bare KUBERNETES: three hosts that have what a member needs, or have not, in place of those of the other kind.
+need_lab() {
+  local options=()
+  [ "${LAB_IS_UP:-}" != "$*" ] || return 0
+  lab_down
+  export QUORATE_LAB_KUBERNETES=$2
   [ "$1" = ready ] || options=(--bare)
   "$LAB/up" "${options[@]}" >&2
-  LAB_IS_UP=$1
-  LAB_CACHE=${QUORATE_LAB_CACHE:-/var/tmp/quorate-lab}
+  LAB_IS_UP=$*
   LAB_RUN=$LAB_CACHE/run
   [ "$QUORATE_LAB_NAME" = quorate ] || LAB_RUN=$LAB_CACHE/run-$QUORATE_LAB_NAME
   HOSTS=(host0 host1 host2)
@@ -188,6 +201,21 @@ spec:
 END
 }
 
+# serve_downloads: serves the lab's mirror at MIRROR, and its images for a skopeo whose home is $WORK/home.
+serve_downloads() {
+  MIRROR=http://$QUORATE_LAB_NET.1:8080
+  "$LAB/run" python3 -m http.server 8080 --bind "$QUORATE_LAB_NET.1" --directory "$LAB_RUN/mirror" >>"$LOG" 2>&1 &
+  SERVERS=("$!")
+  until "$LAB/run" bash -c "exec 3<>/dev/tcp/$QUORATE_LAB_NET.1/8080" 2>>"$LOG"; do
+    kill -0 "${SERVERS[0]}" 2>>"$LOG" || die "the mirror's server did not start; see $LOG"
+    sleep 0.1
+  done
+  coproc REGISTRY { exec "$LAB/registry" "$WORK/home/.config/containers" 2>>"$LOG"; }
+  # shellcheck disable=SC2153 # coproc sets it
+  SERVERS+=("$REGISTRY_PID")
+  grep -qx ready <&"${REGISTRY[0]}" || die "the registry did not start; see $LOG"
+}
+
 blank_hosts() { "$LAB/reset" >>"$LOG"; }
 
 # measure_on_lab OPTION... -- COMMAND...: the command runs where the operator is.
@@ -199,7 +227,7 @@ apply_on_lab() {
 
 # --- three members on this machine, without root ---------------------------------------------------------------------
 
-# laptop_cluster ALGORITHM: a new cluster.yaml in a new folder, $LAPTOP, for `local` and `process`.
+# laptop_cluster ALGORITHM [KUBERNETES]: a new cluster.yaml in a new folder, $LAPTOP, for `local` and `process`.
 laptop_cluster() {
   local number
   LAPTOP=$WORK/laptop
@@ -212,7 +240,7 @@ apiVersion: quorate/v1
 kind: EtcdCluster
 metadata: {name: bench}
 spec:
-  kubernetesVersion: v1.20.2
+  kubernetesVersion: ${2:-v1.20.2}
   hosts:
 END
     for number in 0 1 2; do

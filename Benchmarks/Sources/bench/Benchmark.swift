@@ -25,10 +25,11 @@ struct Benchmark: Sendable {
   var series: [Series]
   var figures: [Figure]
 
-  static let all = [
-    bootstrap, process, processorTime, roundTrips, secondApply, installing, certificates, plugins, startUp,
-    snapshotDiff, upload,
-  ]
+  static let all =
+    [
+      bootstrap, process, roundTrips, secondApply, installing, certificates, plugins, startUp, snapshotDiff, upload,
+      restart, wholeInstall,
+    ] + [250, 2000].flatMap(withDatabase)
 
   static let bootstrap = Benchmark(
     name: "bootstrap", title: "from fresh hosts until all three members are healthy",
@@ -66,33 +67,6 @@ struct Benchmark: Sendable {
       Figure(title: "quorate above bare etcd", digits: 3, limit: 0.5) {
         difference($0("quorate", "healthy"), $0("bare", "healthy"))
       }
-    ])
-
-  static let processorTime = Benchmark(
-    name: "processor-time", title: "processor time here and on the hosts, now and with the program of commit 7d64ead",
-    series: [
-      Series(title: "a first run on the lab", series: "now", metric: "first", digits: 3),
-      Series(title: "  before", series: "before", metric: "first", digits: 3),
-      Series(title: "a run there that changes nothing", series: "now", metric: "again", digits: 3),
-      Series(title: "  before", series: "before", metric: "again", digits: 3),
-      Series(title: "three members by process", series: "now", metric: "process", digits: 3),
-      Series(title: "  before", series: "before", metric: "process", digits: 3),
-      Series(title: "a run by process that changes nothing", series: "now", metric: "process-again", digits: 3),
-      Series(title: "  before", series: "before", metric: "process-again", digits: 3),
-    ],
-    figures: [
-      Figure(title: "a first run, now / before", unit: "", limit: 0.5) {
-        ratio($0("now", "first"), $0("before", "first"))
-      },
-      Figure(title: "nothing to change, now / before", unit: "", limit: 0.5) {
-        ratio($0("now", "again"), $0("before", "again"))
-      },
-      Figure(title: "by process, now / before", unit: "", limit: 0.5) {
-        ratio($0("now", "process"), $0("before", "process"))
-      },
-      Figure(title: "by process, nothing to change, now / before", unit: "", limit: 0.5) {
-        ratio($0("now", "process-again"), $0("before", "process-again"))
-      },
     ])
 
   static let roundTrips = Benchmark(
@@ -236,9 +210,9 @@ struct Benchmark: Sendable {
       Figure(title: "peak memory with 8 GB", unit: "MB", digits: 0, limit: 100) { $0("large", "memory") },
     ])
 
-  private static func difference(_ a: Double?, _ b: Double?) -> Double? { a.flatMap { a in b.map { a - $0 } } }
+  static func difference(_ a: Double?, _ b: Double?) -> Double? { a.flatMap { a in b.map { a - $0 } } }
 
-  private static func ratio(_ a: Double?, _ b: Double?) -> Double? { a.flatMap { a in b.map { a / $0 } } }
+  static func ratio(_ a: Double?, _ b: Double?) -> Double? { a.flatMap { a in b.map { a / $0 } } }
 
   /// How many delays the far runs took longer than the near ones.
   private static func trips(_ median: Figure.Median, _ run: String, _ metric: String) -> Double? {
