@@ -26,14 +26,15 @@ import Testing
   }
 
   @Test(arguments: [
-    "cat >/dev/null", "sha256sum", "head -c 5000; cat >/dev/null",
+    "cat >/dev/null", "sha256sum", "echo Packing the backup; gzip", "gzip -1 | head -c -20",
+    "head -c 5000; cat >/dev/null",
     "cat >/dev/null; for i in 1 2 3 4 5 6 7 8 9; do echo 'upload: - to s3://backups/etcd.db, done'; done",
   ])
   func `What a program writes instead of the snapshot is not a backup`(_ script: String) async throws {
     let failure = await #expect(throws: RunFailure.self) {
       try await site.take(cluster, through: ["sh", "-c", script])
     }
-    #expect(failure?.what == "sh did not write the snapshot to its standard output")
+    #expect(failure?.what == "what sh wrote to its standard output is not the snapshot")
     #expect(try localFiles() == [])
   }
 
@@ -61,8 +62,10 @@ import Testing
     try await site.prune(cluster, by: SnapshotRetention(days: 7))
     #expect(try await site.list(cluster).mapValues(\.name) == [old: "unproven", new: isProven ? "refuted" : "damaged"])
     #expect(await site.health(cluster).last?.address.hasSuffix(old) == true)
-    // It goes once there is a later one.
+    // The verdict may be wrong, so it goes only when it would have gone anyway.
     let next = try await site.save(later)
+    try await site.prune(cluster, by: SnapshotRetention(latest: 2))
+    #expect(site.store.snapshots == [old, new, next])
     try await site.prune(cluster, by: SnapshotRetention())
     #expect(site.store.snapshots == [next])
   }
@@ -136,7 +139,8 @@ import Testing
     #expect(try await site.prove(name).proof.isProven)
     for wrong in [["false"], ["rev"]] {
       let failure = await #expect(throws: RunFailure.self) { try await site.prove(name, through: wrong) }
-      #expect(failure?.why.hasSuffix("the file itself is not damaged") == true, "\(String(describing: failure))")
+      #expect(
+        failure?.why.hasSuffix("the file has not changed since it was saved") == true, "\(String(describing: failure))")
     }
     #expect(try await site.list(cluster)[name] == .good)
     flip(name)
@@ -150,7 +154,7 @@ import Testing
     #expect(try await site.restore(name, into: cluster) == data)
     try Data(data.dropLast(4096)).write(to: URL(filePath: "\(site.ownFolder)/\(name)"))
     #expect(try await site.restore(name, into: cluster) == data)
-    #expect(try localFiles() == [name, name + ".json"])
+    #expect(try localFiles() == [name, name + ".from", name + ".json"])
   }
 
   @Test func `A restore goes on with its copy when the store is gone`() async throws {
@@ -185,15 +189,70 @@ import Testing
       ])
   }
 
-  @Test func `A copy of a cluster on other hosts counts the original's backups, and removes none of them`() async throws
+  @Test(arguments: [1, 2]) func `A copy of a cluster removes none of the original's backups, on whichever addresses`(
+    network: Int
+  )
+    async throws
   {
     let originals = [try await site.save(cluster), try await site.save(later)]
-    var copy = BackupSite.Cluster(network: 2)
-    copy.lineage += cluster.lineage
-    #expect(await site.health(copy).last?.address.hasSuffix(originals[1]) == true)
+    var copy = BackupSite.Cluster(network: network)
+    (copy.lineage, copy.sources) = ([7], [FormerCluster(clusterID: cluster.ids[0], restoredAt: site.now().text)])
+    site.pass(seconds: 3600)
+    let newer = try await site.save(later)
     try await site.save(copy)
     let last = try await site.save(copy)
     try await site.prune(copy, by: SnapshotRetention())
-    #expect(site.store.snapshots == originals + [last])
+    #expect(site.store.snapshots == originals + [newer, last])
+    // What the original has saved since is not the copy's.
+    #expect(try await site.list(copy).filter(\.value.isForeign).map(\.key) == [newer])
+  }
+
+  @Test func `A file of the same name from another store is not taken for the snapshot`() async throws {
+    let name = try await site.save(cluster)
+    let other = BackupSite.Cluster(network: 2)
+    site.pass(seconds: -1)
+    let local = try await site.take(other)
+    try #require(local.name == name)
+    #expect(try await site.restore(name, into: cluster) == site.data(of: cluster))
+    #expect(try await Array(Data(contentsOf: URL(filePath: local.address))) == site.data(of: other))
+  }
+
+  @Test func `A proxy's page condemns no snapshot`() async throws {
+    let names = [try await site.save(cluster), try await site.save(later)]
+    site.store.fault.withLock { $0 = .sendsPage }
+    await #expect(throws: RunFailure.self) { try await site.prove(names[1]) }
+    await #expect(throws: RunFailure.self) { try await site.prune(cluster, by: SnapshotRetention()) }
+    #expect(try await site.list(cluster) == [names[0]: .unproven, names[1]: .unproven])
+  }
+
+  @Test func `After the revision went back, a snapshot counts if the hosts confirm its date`() async throws {
+    let before = try await site.save(later)
+    let after = try await site.send(try await site.take(cluster, knowsHostsClock: true))
+    try await site.prune(cluster, by: SnapshotRetention())
+    #expect(try await site.list(cluster) == [before: .unproven, after.name: .unproven])
+  }
+
+  @Test func `Keys that may only write still save, with a warning`() async throws {
+    site.store.isWriteOnly.withLock { $0 = true }
+    let name = try await site.save(cluster)
+    #expect(try site.store.snapshots == [name] && localFiles() == [])
+    #expect(site.findings.withLock { $0.map(\.code) } == ["snapshot.not-read-back"])
+  }
+
+  @Test func `A compressed snapshot of an earlier release is unpacked before others go for it`() async throws {
+    let (old, new) = (try await site.save(cluster), try await site.save(later, through: ["gzip"]))
+    var record = try #require(SnapshotRecord(json: site.store[new + ".json"] ?? []))
+    record.storedSHA256 = nil
+    site.store[new + ".json"] = record.json
+    site.store[new]?[100] ^= 1
+    try await site.prune(cluster, by: SnapshotRetention())
+    #expect(try await site.list(cluster).mapValues(\.name) == [old: "unproven", new: "damaged"])
+  }
+
+  @Test func `A second name of a snapshot fills no place of its own`() async throws {
+    let (old, new) = (try await site.save(cluster), try await site.save(later))
+    (site.store["latest.db"], site.store["latest.db.json"]) = (site.store[new], site.store[new + ".json"])
+    try await site.prune(cluster, by: SnapshotRetention(latest: 2))
+    #expect(site.store.snapshots == [old, new, "latest.db"])
   }
 }

@@ -16,6 +16,8 @@ final class BackupSite: Sendable {
     /// Its id, then those of the clusters that it replaced.
     var lineage: [UInt64]
     var revision = 2
+    /// The clusters that it is a copy of.
+    var sources: [FormerCluster]?
 
     init(network: Int) { (self.network, lineage) = (network, [UInt64(network) * 0x1111_1111_1111]) }
 
@@ -89,7 +91,7 @@ final class BackupSite: Sendable {
     let taken = TakenSnapshot(
       host: "m1", status: EtcdMemberStatus(memberID: id, clusterID: id, leaderID: id, version: "3.5.21"),
       formerClusterIDs: Array(cluster.ids.dropFirst()), snapshot: checked.snapshot, contents: checked.contents,
-      peerURLs: cluster.spec.hosts.map(\.peerURL))
+      peerURLs: cluster.spec.hosts.map(\.peerURL), sources: cluster.sources)
     let members = SnapshotMembers(
       hosts: cluster.spec.hosts, clockOffsets: knowsHostsClock ? [Double(-clock.withLock { $0.error })] : []
     ) { _, descriptor in

@@ -16,12 +16,16 @@ final class UnreliableStore: SnapshotStore {
     case changesSnapshots
     /// One bit of the next snapshot that is read changes on the way.
     case spoilsOneDownload
+    /// A proxy answers every download of a snapshot with a page.
+    case sendsPage
     /// It does not answer.
     case isGone
   }
 
   let files = Mutex<[String: [UInt8]]>([:])
   let fault = Mutex<Fault?>(nil)
+  /// Whether it refuses every read.
+  let isWriteOnly = Mutex(false)
   private let calls = Mutex(0)
 
   /// The names of the snapshots in it.
@@ -58,10 +62,14 @@ final class UnreliableStore: SnapshotStore {
 
   func get(_ request: GetRequest) async throws(SnapshotStoreError) -> GetReply {
     try answer()
+    if isWriteOnly.withLock({ $0 }) {
+      throw SnapshotStoreError(.denied, what: "refused", why: "these keys may not read")
+    }
     guard var bytes = self[request.name] else { throw SnapshotStoreError(.absent, what: "absent", why: "no such name") }
     guard case .descriptor(let descriptor) = request.output else {
       return GetReply(bytes: Int64(bytes.count), output: bytes)
     }
+    if fault.withLock({ $0 }) == .sendsPage { bytes = Array("Blocked by policy".utf8) }
     if !bytes.isEmpty, fault.withLock({ $0 }) == .spoilsOneDownload {
       fault.withLock { $0 = nil }
       bytes[bytes.count / 2] ^= 1

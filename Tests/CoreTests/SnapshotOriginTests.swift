@@ -22,6 +22,8 @@ import Testing
       var origin = SnapshotOrigin(lineage: ["b"], urls: urls)
       #expect(verdict(origin, into: ["a"]) == [.error])
       #expect(verdict(origin, into: ["a", "b"]) == [], "a restore gives a cluster another id")
+      #expect(
+        verdict(SnapshotOrigin(lineage: ["b", "a"], urls: urls), into: ["a"]) == [.error], "a copy is another cluster")
       origin.allowsOtherCluster = true
       #expect(verdict(origin, into: ["a"]) == [] && origin.predecessors == [])
     }
@@ -43,6 +45,7 @@ import Testing
   @Test func `Blank hosts take any snapshot, unless the store knows that another cluster was on them`() {
     var origin = SnapshotOrigin(lineage: ["b"], urls: elsewhere)
     #expect(verdict(origin, into: []) == [])
+    #expect(verdict(SnapshotOrigin(lineage: [], urls: elsewhere), into: []) == [.warning])
     origin.expectedClusterID = "a"
     #expect(verdict(origin, into: []) == [.error])
   }

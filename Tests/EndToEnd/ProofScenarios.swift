@@ -52,6 +52,10 @@ import Testing
       #expect(judge.output.contains("\"hash\":\(proof.hash ?? 0),"), "\(judge.everything)")
       #expect(try left(by: someone) == [])
 
+      // What this machine lacks says nothing about the snapshot.
+      let limited = try await someone.run("sh", "-c", #"ulimit -f 10000; exec "$0" snapshot prove"#, Repository.quorate)
+      #expect(limited.errorOutput.contains("neither proven nor refuted"), "\(limited.everything)")
+
       var bytes = try Data(contentsOf: URL(filePath: file))
       bytes[9000] ^= 4
       try FileManager.default.removeItem(atPath: file)

@@ -34,7 +34,10 @@ enum SnapshotBytes {
       }
     }
     let form = SnapshotForm(beginning)
-    if case .packed(let packer, let command) = form { return .failure(.encrypted(path, by: packer, undoneBy: command)) }
+    if case .packed(let packer, let command) = form {
+      let command = program.map { #"sh -c "\#($0) … | \#(command)""# } ?? command
+      return .failure(.encrypted(path, by: packer, undoneBy: command))
+    }
     // Some programs take a wrong key without a word.
     if let program, form != .plain {
       return .failure(

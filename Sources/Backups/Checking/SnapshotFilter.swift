@@ -157,7 +157,8 @@ final class SnapshotFilter: Sendable {
       case .exited(let number): "it ended with status \(number)"
       case .signalled(let name): "signal \(name) ended it"
       }
-    let text = String(decoding: said, as: UTF8.self).split(whereSeparator: \.isNewline).joined(separator: "; ")
+    let text = String(decoding: said.filter { $0 >= 32 || $0 == 10 }.prefix(600), as: UTF8.self).split(separator: "\n")
+      .joined(separator: "; ")
     return .failure(
       RunFailure(
         code: status == .signalled("TERM") ? "snapshot.ended" : "snapshot.command", what: "\(program) failed",

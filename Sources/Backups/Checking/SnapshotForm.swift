@@ -9,8 +9,13 @@ package enum SnapshotForm: Equatable {
   case packed(by: String, undoneBy: String)
   /// Words, as a program prints them when it has put its output elsewhere.
   case message
+  /// Such words, and then one of the first two.
+  case messageFirst
   /// Something else, or what no program says of its output.
   case unknown
+
+  /// The programs whose output can be unpacked without a key, with `-dc`.
+  static let compressors = ["gzip", "zstd", "xz", "bzip2"]
 
   /// How many bytes are looked at.
   static let length = 256
@@ -32,11 +37,6 @@ package enum SnapshotForm: Equatable {
   package init(of path: String) throws(RunFailure) {
     let descriptor = try SnapshotInput.open(path)
     defer { close(descriptor) }
-    self.init(of: descriptor)
-  }
-
-  /// Looks at an open file.
-  init(of descriptor: Int32) {
     var bytes = [UInt8](repeating: 0, count: Self.length)
     let count = max(0, pread(descriptor, &bytes, bytes.count, 0))
     self.init(Array(bytes[..<count]))
@@ -48,6 +48,10 @@ package enum SnapshotForm: Equatable {
       self = .plain
     } else if let program = Self.programs.first(where: { bytes.starts(with: $0.beginning) }) {
       self = .packed(by: program.name, undoneBy: program.command)
+    } else if let end = bytes.firstIndex(of: 10), bytes[..<end].allSatisfy({ 9..<127 ~= $0 }),
+      ![.message, .unknown].contains(SnapshotForm(Array(bytes[(end + 1)...])))
+    {
+      self = .messageFirst
     } else if bytes.contains(32), !bytes.starts(with: "-----BEGIN".utf8), bytes.allSatisfy({ 9..<127 ~= $0 }) {
       self = .message
     } else {

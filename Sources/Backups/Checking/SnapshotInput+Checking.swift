@@ -25,7 +25,7 @@ extension SnapshotInput {
   func check(against record: SnapshotRecord?, copy: Int32? = nil) async throws(RunFailure) -> CheckedSnapshot {
     var checked: CheckedSnapshot
     do throws(RunFailure) {
-      if let program = record?.through, through == nil { throw .encrypted(path, by: program, undoneBy: "\(program) …") }
+      if let program = record?.through, through == nil { throw .encrypted(path, by: program, undoneBy: "COMMAND") }
       checked = try await pass { SnapshotBytes.read($0, path, decryptedBy: through?.first, copy: copy) }
     } catch {
       let isLocked = error.subject == .snapshot(.program) || error.subject == .snapshot(.encrypted)
@@ -56,7 +56,7 @@ extension SnapshotInput {
     if let why = try await storedFault(against: record) { return .damaged(path, why: why) }
     guard record.storedSHA256 != nil else { return failure }
     var failure = failure
-    failure.why += "; the file itself is not damaged"
+    failure.why += "; the file has not changed since it was saved"
     return failure
   }
 

@@ -7,7 +7,7 @@ extension SnapshotInput {
   ///
   /// One bad download proves nothing, so a file that fails is read again.
   ///
-  /// - Returns: Nil if it is that one, or if it is encrypted and its record is too old to have a checksum of the file.
+  /// - Returns: Nil if it is that one. If it is encrypted, and its record has no checksum of the file, only its form is checked.
   /// - Throws: ``RunFailure`` if it cannot be read.
   func storedFault(against record: SnapshotRecord) async throws(RunFailure) -> String? {
     let raw = SnapshotInput(path: path, stored: stored)
@@ -23,7 +23,7 @@ extension SnapshotInput {
       }
       return nil
     }
-    guard let wanted = record.storedSHA256 else { return nil }
+    guard let wanted = record.storedSHA256 else { return try await formFault(against: record) }
     let found = try await pass { [path] descriptor in
       OpenSSLToolkit.sha256(descriptor: descriptor).map(Result.success) ?? .failure(.unreadable(path))
     }

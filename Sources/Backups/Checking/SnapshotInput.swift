@@ -9,8 +9,12 @@ package struct SnapshotInput: Sendable {
   package struct Stored: Sendable {
     package let archive: SnapshotArchive
     package let name: String
+    /// Its address, with the store's.
+    let address: String
 
-    package init(archive: SnapshotArchive, name: String) { (self.archive, self.name) = (archive, name) }
+    package init(_ name: String, in place: SnapshotPlace) {
+      (archive, self.name, address) = (place.archive, name, "\(place.address)/\(name)")
+    }
   }
 
   /// Its path, or its address in the store.
@@ -28,7 +32,7 @@ package struct SnapshotInput: Sendable {
   var home: Stored {
     if let stored { return stored }
     let (folder, name) = SnapshotFolder.parts(of: path)
-    return Stored(archive: SnapshotPlace(folder: folder).archive, name: name)
+    return Stored(name, in: SnapshotPlace(folder: folder))
   }
 
   /// The snapshot in plain text, to be opened as often as it is needed.
@@ -85,8 +89,13 @@ package struct SnapshotInput: Sendable {
     let (reader, writer) = try Self.pipe()
     let download = Task { () -> RunFailure? in
       defer { close(writer) }
-      do throws(RunFailure) { _ = try await stored.archive.read(stored.name, to: writer) } catch { return error }
-      return nil
+      let bytes: Int64
+      do throws(RunFailure) { bytes = try await stored.archive.read(stored.name, to: writer) } catch { return error }
+      // A proxy's page says nothing about the snapshot. If the store cannot be listed, the bytes must speak for themselves.
+      guard let listed = try? await stored.archive.file(named: stored.name), listed.bytes != bytes else { return nil }
+      return RunFailure(
+        code: "snapshot.store", what: "the store did not send \(listed.address)",
+        why: "it lists \(listed.bytes) bytes, and \(bytes) came", fix: "check the store, and any proxy in front of it")
     }
     let stream = SnapshotSource.Stream(descriptor: reader) {
       close(reader)

@@ -57,6 +57,6 @@ package struct SnapshotPlace: Sendable {
 
   /// One of its snapshots, for reading.
   func input(_ name: String, address: String) -> SnapshotInput {
-    SnapshotInput(path: address, stored: folder == nil ? .init(archive: archive, name: name) : nil)
+    SnapshotInput(path: address, stored: folder == nil ? .init(name, in: self) : nil)
   }
 }

@@ -19,15 +19,28 @@ package struct SnapshotSending: Sendable {
     let mark = saved.address + SnapshotArchive.unsentSuffix
     try OperatorFiles().replace(SecretBytes(Array(place.address.utf8)), at: mark, mode: 0o600)
     report(.step("Send \(saved.record.storedBytes.bytesText) to the store"))
-    let address = try await move(saved.address, saved.record)
+    let sent = try await move(saved.address, saved.record)
     await sendEarlier(in: SnapshotFolder.parts(of: saved.address).folder)
-    return SavedSnapshot(address: address, record: saved.record)
+    return sent
   }
 
-  private func move(_ path: String, _ record: SnapshotRecord) async throws(RunFailure) -> String {
+  private func move(_ path: String, _ record: SnapshotRecord) async throws(RunFailure) -> SavedSnapshot {
     let file = try await place.archive.keep(path, record)
     report(.step("Read it back from the store"))
-    if let why = try await fault(of: file, record) {
+    var sent = SavedSnapshot(address: file.address, record: record)
+    var why: String?
+    do throws(RunFailure) { why = try await fault(of: file, record) } catch {
+      guard error.subject == .snapshot(.denied) else { throw error }
+      sent.isChecked = false
+      report(
+        .finding(
+          Finding(
+            .warning, code: "snapshot.not-read-back",
+            what: "the store has confirmed \(file.address), but it cannot be read back",
+            why: error.why, fix: "if these keys may only write, prove the snapshots with others: quorate snapshot prove"
+          )))
+    }
+    if let why {
       // What stays of it anyway is listed as damaged, or found so before it would count for a removal.
       try? await place.archive.remove(file)
       try? await place.archive.remove(StoredFile(name: SnapshotRecord.path(of: file.name), address: "", bytes: 0))
@@ -39,7 +52,7 @@ package struct SnapshotSending: Sendable {
     }
     SnapshotFolder.remove(path)
     unlink(path + SnapshotArchive.unsentSuffix)
-    return file.address
+    return sent
   }
 
   private func fault(of file: StoredFile, _ record: SnapshotRecord) async throws(RunFailure) -> String? {

@@ -60,7 +60,7 @@ final class TrialProgram: Sendable {
     }
     folder.hold(process)
     let isWatched = DetachedThread.start { [outcome] in
-      outcome.finish(ProgramRun(of: process, seconds: seconds, keeping: 8000, stop: stop))
+      outcome.finish(ProgramRun(of: process, seconds: seconds, keeping: 1 << 18, stop: stop))
     }
     guard isWatched else {
       for descriptor in process.pipes { close(descriptor) }
@@ -97,21 +97,32 @@ final class TrialProgram: Sendable {
 extension ProgramRun {
   /// What the program said last, on one line.
   var lastWords: String {
-    let lines = (output + errorOutput).split(separator: UInt8(ascii: "\n")).suffix(3)
+    let all = (output + errorOutput).split(separator: UInt8(ascii: "\n"))
+    // A Go program says why it crashes before its stack traces.
+    let crash = all.first { $0.starts(with: "panic: ".utf8) || $0.starts(with: "fatal error: ".utf8) }
+    let lines = crash.map { [$0] } ?? all.suffix(3)
     let text = lines.map { String(decoding: $0, as: UTF8.self) }.joined(separator: "; ")
     return text.isEmpty ? "it said nothing" : String(text.suffix(600))
   }
 
-  /// Why its failure says nothing about the snapshot: it was killed, or the disk is full. Nil: the snapshot may be
+  /// Why its failure says nothing about the snapshot: it was killed, or this machine lacks something. Nil: the snapshot may be
   /// the cause.
   var outerCause: String? {
     switch ending {
     case .timedOut: "it did not end in time"
     case .stopped: "it was ended"
-    case .ended(.signalled(let name)) where ["HUP", "INT", "KILL", "TERM"].contains(name): "signal \(name) ended it"
-    case .ended: lastWords.lowercased().contains("no space left on device") ? "no space is left on the disk" : nil
+    case .ended(.signalled(let name)) where ["HUP", "INT", "KILL", "TERM", "XCPU", "XFSZ"].contains(name):
+      "signal \(name) ended it"
+    case .ended: Self.shortages.first { lastWords.lowercased().contains($0) }.map { _ in lastWords }
     }
   }
+
+  /// How the system and Go's runtime say that this machine lacks something.
+  private static let shortages = [
+    "no space left on device", "disk quota exceeded", "file too large", "read-only file system", "input/output error",
+    "cannot allocate memory", "out of memory", "failed to reserve", "too many open files",
+    "resource temporarily unavailable", "failed to create new os thread",
+  ]
 }
 
 extension RunFailure {

@@ -31,10 +31,8 @@ package struct PruningPlan: Sendable {
   init(_ contents: SnapshotArchive.Contents, _ series: SnapshotSeries, _ spec: ClusterSpec) {
     (leftovers, abandoned) = (contents.leftovers, contents.abandoned(in: series, at: contents.lookedAt))
     (cluster, isRecognized) = (spec.name, !series.clusterIDs.isEmpty)
-    // The cluster that this one was restored from may still run on its own hosts, and need its backups.
-    let records = contents.entries.map(\.record).filter(series.contains)
-    let elsewhere = Set(records.flatMap { $0.formerClusterIDs ?? [] })
-      .subtracting(records.filter { $0.wasTaken(on: spec.hosts) }.map(\.clusterID))
+    // The cluster that this one is a copy of may still run, and need its backups.
+    let elsewhere = Set(series.sources.map(\.clusterID))
     for snapshot in contents.snapshots(of: series) where snapshot.exists {
       if let entry = snapshot.entry, !snapshot.standing.isForeign, !elsewhere.contains(entry.record.clusterID) {
         verdicts.append(Verdict(entry: entry, standing: snapshot.standing))
@@ -78,7 +76,7 @@ package struct PruningPlan: Sendable {
           : "no snapshot has most of its members on the configuration's hosts"),
       finding(
         about: others.filter { !$0.standing.isForeign }, "the cluster that this one was restored from",
-        why: "it was on other hosts, and may still run there"),
+        why: "these hosts did not have that cluster, so it may still run elsewhere"),
     ].compactMap(\.self)
   }
 
@@ -91,6 +89,6 @@ package struct PruningPlan: Sendable {
       .note, code: "snapshot.other-cluster",
       what: "snapshots of \(whose) stay: " + each.map { "\($0.value.count) of \($0.key)" }.joined(separator: ", "),
       why: why,
-      fix: "nothing is needed; only a configuration with that cluster's hosts prunes them")
+      fix: "nothing is needed; that cluster's own runs prune them. If it is gone for good, remove them by hand")
   }
 }

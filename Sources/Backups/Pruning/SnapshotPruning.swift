@@ -10,7 +10,7 @@ package struct SnapshotPruning: Sendable {
   private let justTaken: SavedSnapshot?
   private let report: BackupReport
 
-  /// - Parameter justTaken: The snapshot that this run has taken and checked. It stays, whatever the dates say.
+  /// - Parameter justTaken: The snapshot that this run has taken. It stays, whatever the dates say.
   package init(
     of spec: ClusterSpec, in place: SnapshotPlace, by rule: SnapshotRetention, after justTaken: SavedSnapshot? = nil,
     report: @escaping BackupReport
@@ -23,9 +23,9 @@ package struct SnapshotPruning: Sendable {
   /// - Parameter isDryRun: Whether the store is asked for its locks, and damage that is found is not noted there.
   package func plan(isDryRun: Bool = false) async throws(RunFailure) -> PruningPlan {
     let contents = try await place.contents(of: spec.name)
-    let series = justTaken.map { SnapshotSeries(clusterIDs: Set($0.record.lineage)) } ?? contents.series(of: spec)
+    let series = justTaken.map { SnapshotSeries(of: $0.record) } ?? contents.series(of: spec)
     var plan = PruningPlan(contents, series, spec)
-    var read = Set(justTaken.map { [SnapshotFolder.parts(of: $0.address).name] } ?? [])
+    var read = Set(justTaken.flatMap { $0.isChecked ? [SnapshotFolder.parts(of: $0.address).name] : nil } ?? [])
     plan.decide(by: rule, keeping: justTaken?.record)
     while let index = plan.reliedOn.first(where: { !read.contains(plan.verdicts[$0].entry.name) }) {
       let entry = plan.verdicts[index].entry

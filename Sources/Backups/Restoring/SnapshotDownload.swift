@@ -13,9 +13,9 @@ struct SnapshotDownload {
 
   /// The copy, once it has passed its check. One that fails is downloaded again, and never kept.
   func copy() async throws(RunFailure) -> (SnapshotInput, CheckedSnapshot) {
-    let copy = SnapshotInput(path: "\(folder)/\(SnapshotArchive.localName(for: stored.name))", through: input.through)
-    if OperatorFiles().exists(copy.path) {
-      try await checkIsCopy(copy.path)
+    let (path, isThere) = try await place()
+    let copy = SnapshotInput(path: path, through: input.through)
+    if isThere {
       report(.step("Use the copy of \(input.path) on this machine"))
       do throws(RunFailure) { return (copy, try await check(copy)) } catch {
         // An older record cannot tell a damaged copy from a wrong key.
@@ -30,14 +30,29 @@ struct SnapshotDownload {
     return (copy, try await download(to: copy.path))
   }
 
-  /// A name with a date belongs to one snapshot. Any other may have been used again, so the store must confirm it.
-  private func checkIsCopy(_ path: String) async throws(RunFailure) {
-    guard !SnapshotArchive.isDated(stored.name) else { return }
-    do throws(RunFailure) { _ = try await stored.archive.fetch(stored.name, into: folder) } catch {
-      guard error.subject != .snapshot(.nameTaken) else { throw error }
+  /// The copy's path, and whether the snapshot is there already. A file of the same name that is something else keeps it.
+  private func place() async throws(RunFailure) -> (path: String, isThere: Bool) {
+    let paths = [stored.name, stored.address].map { "\(folder)/\(SnapshotArchive.localName(for: $0))" }
+    if let path = paths.first(where: isCopy) {
+      // A name without a date may have been used again.
+      return SnapshotArchive.isDated(stored.name) ? (path, true) : (path, try await hasSameRecord(path))
+    }
+    guard OperatorFiles().exists(paths[0]) else { return (paths[0], false) }
+    return try await hasSameRecord(paths[0]) ? (paths[0], true) : (paths[1], false)
+  }
+
+  /// Whether a file was fetched from this very address.
+  private func isCopy(_ path: String) -> Bool {
+    OperatorFiles().exists(path)
+      && (try? OperatorFiles().read(path + SnapshotArchive.sourceSuffix)) == Array(stored.address.utf8)
+  }
+
+  private func hasSameRecord(_ path: String) async throws(RunFailure) -> Bool {
+    let own = try await SnapshotInput(path: path).record()
+    do throws(RunFailure) { return try await input.record().map { $0 == own } ?? false } catch {
       var failure = error
-      failure.fix =
-        "this machine has a copy from an earlier run; to go on with it: quorate restore \(ShellWord.quoted(path))"
+      failure.fix +=
+        "; or, if this machine's file of that name is the one you want: quorate restore \(ShellWord.quoted(path))"
       throw failure
     }
   }
@@ -67,6 +82,8 @@ struct SnapshotDownload {
         code: "snapshot.file", what: "cannot write \(path)", why: String(cString: strerror(errno)),
         fix: "check that disk")
     }
+    try OperatorFiles().replace(
+      SecretBytes(Array(stored.address.utf8)), at: path + SnapshotArchive.sourceSuffix, mode: 0o600)
     return checked
   }
 }

@@ -6,6 +6,8 @@ package struct SavedSnapshot: Sendable {
   /// Its path, or its address in a store.
   package var address: String
   package var record: SnapshotRecord
+  /// Whether the bytes at this address are known to be the ones that were taken.
+  var isChecked = true
 }
 
 /// Takes a snapshot into a file of this machine.
@@ -37,14 +39,15 @@ package struct SnapshotSaving: Sendable {
     let (date, warning) = members.date(at: now())
     if let warning { report(.finding(warning)) }
     let file = try file(at: date)
-    let record: SnapshotRecord
+    var record: SnapshotRecord
     do throws(RunFailure) {
       record = try await described(try await fill(file, from: members), in: file, at: date)
+      if warning == nil, !members.clockOffsets.isEmpty { record.isDateConfirmed = true }
     } catch {
       file.discard()
       throw error
     }
-    try await DetachedThread.run { () throws(RunFailure) in try file.commit(record) }
+    try await DetachedThread.run { [record] () throws(RunFailure) in try file.commit(record) }
     if let behind = record.behindFinding { report(.finding(behind)) }
     return SavedSnapshot(address: file.path, record: record)
   }
@@ -99,17 +102,14 @@ package struct SnapshotSaving: Sendable {
   ) async throws(RunFailure) -> SnapshotRecord {
     var record = SnapshotRecord(taken, cluster: cluster, at: date, through: through?.first, storedBytes: file.size)
     guard let program = through?.first else { return record }
-    let why =
-      switch SnapshotForm(of: file.descriptor) {
-      case .plain where file.size != taken.snapshot.bytes:
-        "it wrote \(file.size) of the snapshot's \(taken.snapshot.bytes) bytes"
-      case .message where file.size < taken.snapshot.bytes: "it wrote \(file.size) bytes of text"
-      default: record.fault(ofSize: file.size)
-      }
+    var why = record.fault(ofSize: file.size)
+    if why == nil { why = try await SnapshotInput(path: file.path + PartialFile.suffix).formFault(against: record) }
     if let why {
       throw RunFailure(
-        code: "snapshot.command", what: "\(program) did not write the snapshot to its standard output", why: why,
-        fix: "Quorate keeps only what the program writes there: leave out options that name a file, such as -o FILE")
+        code: "snapshot.command", what: "what \(program) wrote to its standard output is not the snapshot", why: why,
+        fix:
+          "let it write the data there, and nothing else: leave out options such as -o FILE, and send messages to its "
+          + "standard error")
     }
     record.storedSHA256 = try await DetachedThread.run { () throws(RunFailure) in
       guard let sum = OpenSSLToolkit.sha256(descriptor: file.descriptor) else { throw .unreadable(file.path) }
@@ -126,6 +126,6 @@ extension SnapshotRecord {
     return Finding(
       .warning, code: "snapshot.behind", host: member, what: "the snapshot may lack the latest writes",
       why: "\(member)'s member could not serve a read that needs a quorum when it was taken",
-      fix: "take one from each member that answers (--from HOST), and keep the one with the highest revision")
+      fix: "take one from each member that answers (--from HOST), and restore the one with the highest revision")
   }
 }

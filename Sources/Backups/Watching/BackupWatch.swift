@@ -52,11 +52,13 @@ package struct BackupWatch: Sendable {
     guard
       let entry = (all.first(where: \.standing.isUsable) ?? all.first { $0.exists && $0.entry != nil })?.entry
     else { return nil }
+    let isAlone = all.allSatisfy { $0.entry == nil || $0.entry?.record.clusterID == entry.record.clusterID }
     let wasHere = entry.record.wasTaken(on: spec.hosts)
     return Finding(
       .warning, code: "backup.exists", what: "this plan founds an empty cluster, and there is a backup of \(spec.name)",
       why: "\(entry.address) was taken at \(entry.record.takenAt), "
-        + (wasHere ? "on these hosts" : "on other hosts"),
+        + (wasHere ? "on these hosts" : "on other hosts")
+        + (isAlone ? "" : "; `quorate snapshot list` also has other clusters' snapshots"),
       fix: (wasHere ? "if you want that data back" : "if these hosts replace that cluster's")
         + ", restore it instead: quorate restore \(ShellWord.quoted(entry.address))")
   }

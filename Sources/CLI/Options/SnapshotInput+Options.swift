@@ -29,7 +29,7 @@ extension SnapshotInput {
     if let folder = place.folder {
       return SnapshotInput(path: name.contains("/") ? name : "\(folder)/\(name)", through: words)
     }
-    return SnapshotInput(path: text, through: words, stored: Stored(archive: place.archive, name: name))
+    return SnapshotInput(path: text, through: words, stored: Stored(name, in: place))
   }
 
   /// The address of the configuration's store, for a name that no file here has.

@@ -90,7 +90,8 @@ struct PruningDialogue {
       Finding(
         .warning, code: "snapshot.locked",
         what: refusals.count == 1
-          ? "a snapshot is locked, and stays" : "\(refusals.count) snapshots are locked, and stay",
+          ? "a snapshot stays because of the store's locks"
+          : "\(refusals.count) snapshots stay because of the store's locks",
         why: refusals.map { "\($0.what): \($0.why)" }.joined(separator: "; "), fix: first.fix))
   }
 

@@ -203,8 +203,8 @@ struct OperatorTimer: Sendable {
       code: "timer.other", what: "\(name).timer already exists, for another cluster",
       why: "its configuration is \(file)\(there.environment.map { ", with the environment \($0)" } ?? "")",
       fix:
-        "give each cluster a name of its own (metadata.name); or remove that timer first, with the same command and "
-        + "--remove")
+        "give each cluster a name of its own (metadata.name). Only if that cluster no longer needs its timer, run the "
+        + "same command with --remove first")
   }
 
   /// What a unit's command is about.

@@ -195,6 +195,8 @@ extension Finding {
       case encrypted
       /// A file or pipe of this machine cannot be read or written.
       case localFile
+      /// Its store does not allow it.
+      case denied
       case other
     }
   }
@@ -377,6 +379,7 @@ extension Finding.Subject.Snapshot {
       case "damaged", "not-proven", "other": .useless
       case "encrypted": .encrypted
       case "file": .localFile
+      case "denied": .denied
       default: .other
       }
   }

@@ -12,11 +12,12 @@ struct SnapshotFirst {
     guard input.takesSnapshot, !stages.isEmpty else { return stages }
     let health = ClusterHealth(input.observation)
     guard let source = health.snapshotSources(input.observation).first else {
+      let areBlank = input.hosts.count { !$0.observed.hasRemains($0.host.layout) } == input.spec.hosts.count
       findings.append(
         Finding(
           .warning, code: "snapshot.no-member", what: "no snapshot is taken first",
           why: input.observation.denied?.denial.why ?? "no member answers",
-          fix: "before you continue, copy the data folder of a member that still has one"))
+          fix: areBlank ? "" : "before you continue, copy the data folder of a member that still has one"))
       return stages
     }
     guard let folder = input.snapshotFolder else {

@@ -132,12 +132,15 @@ public struct SnapshotArchive: Sendable {
   private static func isSnapshot(_ file: StoredFile, of cluster: String) -> Bool {
     let parts = file.name.split(separator: ".")
     return !file.isLeftover && parts.dropFirst().suffix(2).contains("db") && parts.last != "json"
-      && !file.name.hasSuffix(unsentSuffix) && SnapshotProof.snapshot(provenBy: file.name) == nil
+      && !file.name.hasSuffix(unsentSuffix) && !file.name.hasSuffix(sourceSuffix)
+      && SnapshotProof.snapshot(provenBy: file.name) == nil
       && (isName(file.name, of: cluster) || !isDated(file.name))
   }
 
   /// How the name of the file ends that marks a snapshot as not sent to its store yet.
   package static let unsentSuffix = ".unsent"
+  /// Likewise, of the file that has the address which a copy was fetched from.
+  package static let sourceSuffix = ".from"
 
   /// The records of the latest snapshots and of those that were tried last, as their names say it. Those whose names say
   /// nothing are among them.

@@ -32,6 +32,10 @@ public struct SnapshotRecord: Sendable, Codable, Hashable {
   public var storedSHA256: String?
   /// The peer URLs of the configuration's hosts at the time; nil: the record does not have them.
   var peerURLs: [String]?
+  /// The clusters whose snapshots this one was restored from on hosts that did not have them; nil: none.
+  package var sources: [FormerCluster]?
+  /// Whether the hosts' clocks agreed with its date; nil: they did not, or were not asked.
+  package var isDateConfirmed: Bool?
 
   /// Makes the record of a snapshot.
   ///
@@ -49,7 +53,7 @@ public struct SnapshotRecord: Sendable, Codable, Hashable {
     isCurrent = taken.behind == nil
     snapshot = taken.snapshot
     contents = taken.contents
-    peerURLs = taken.peerURLs
+    (peerURLs, sources) = (taken.peerURLs, taken.sources)
     self.through = through
     self.storedBytes = storedBytes
   }

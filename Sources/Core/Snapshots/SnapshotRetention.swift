@@ -108,19 +108,30 @@ extension SnapshotRetention {
 
   /// Likewise, for snapshots that are judged already.
   package func reasons(toKeep records: [SnapshotRecord], _ standings: [SnapshotStanding]) -> [[Reason]] {
+    /// The reasons of some of them among each other. A link to a snapshot, or a copy of it, shares its place.
+    func apply(to indices: [Int]) -> [SnapshotRecord: [Reason]] {
+      var seen: Set<SnapshotRecord> = []
+      let distinct = indices.filter { seen.insert(records[$0]).inserted }
+      let proven = Set(indices.filter { standings[$0] == .good }.map { records[$0] })
+      let candidates = distinct.map {
+        Candidate(takenAt: Instant(records[$0].takenAt), isProven: proven.contains(records[$0]))
+      }
+      return Dictionary(uniqueKeysWithValues: zip(distinct.map { records[$0] }, reasons(toKeep: candidates)))
+    }
     let usable = records.indices.filter { standings[$0].isUsable }
-    var kept = reasons(
-      toKeep: usable.map { Candidate(takenAt: Instant(records[$0].takenAt), isProven: standings[$0] == .good) })[...]
+    let (kept, keptIfWhole) = (apply(to: usable), apply(to: Array(records.indices)))
     let newest = usable.map { records[$0] }.max { $0.hasOlderData(than: $1) }
     return zip(records, standings).map { record, standing in
       switch standing {
       case .good, .unproven:
-        let reasons = kept.removeFirst()
+        let reasons = kept[record] ?? []
         return reasons.isEmpty && record == newest ? [.latest] : reasons
       case .doubtful, .foreign: return [.undated]
       case .refuted, .damaged:
-        // Until there is a later one, it may hold the only copy of the last writes.
-        return newest.map { record.isBefore($0) && record.hasOlderData(than: $0) } == true ? [] : [.latest]
+        // Until there is a later one, it may hold the only copy of the last writes. And the verdict may be wrong, so it
+        // does not shorten its life.
+        let isSuperseded = newest.map { record.isBefore($0) && record.hasOlderData(than: $0) } == true
+        return isSuperseded ? keptIfWhole[record] ?? [] : [.latest]
       }
     }
   }

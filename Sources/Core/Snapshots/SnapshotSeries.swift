@@ -3,12 +3,16 @@ public struct SnapshotSeries: Sendable, Hashable {
   /// The ids of the cluster and of those that it replaced through restores. Empty if no snapshot is known to be of the
   /// cluster.
   public let clusterIDs: Set<String>
-  /// When former clusters were replaced, as far as that is known. One that was cloned to other hosts goes on, and its later
-  /// snapshots are its own.
-  private var replacedAt: [String: Instant] = [:]
+  /// The clusters that it is a copy of. They may go on, and their later snapshots are their own.
+  package private(set) var sources: [FormerCluster] = []
 
   /// Takes the ids of a cluster that is known.
   package init(clusterIDs: Set<String>) { self.clusterIDs = clusterIDs }
+
+  /// Takes the cluster that a snapshot is of; nil: none.
+  package init(of record: SnapshotRecord?) {
+    (clusterIDs, sources) = (Set(record?.lineage ?? []), record?.sources ?? [])
+  }
 
   /// Finds a configuration's cluster without asking it: the latest snapshot most of whose members are on the
   /// configuration's hosts shows which cluster it is.
@@ -19,7 +23,7 @@ public struct SnapshotSeries: Sendable, Hashable {
     var matching = named.filter { $0.wasTaken(on: spec.hosts) }
     // After a restore by etcd 3.4, the database still lists the former members next to the new ones.
     if matching.isEmpty { matching = named.filter { spec.hosts.count(at: $0.memberURLs) * 2 > spec.hosts.count } }
-    clusterIDs = Set(matching.max { $0.isBefore($1) }?.lineage ?? [])
+    self.init(of: matching.max { $0.isBefore($1) })
   }
 
   /// Takes the snapshots of a cluster whose ids are known. If none is, the snapshots' own records decide.
@@ -28,20 +32,21 @@ public struct SnapshotSeries: Sendable, Hashable {
   ///   - clusterIDs: The ids of the cluster and of those that it replaced through restores.
   ///   - records: The records of the snapshots, in any order.
   public init(of spec: ClusterSpec, clusterIDs: Set<String>, among records: [SnapshotRecord]) {
-    self.init(clusterIDs: clusterIDs.isEmpty ? Self(of: spec, among: records).clusterIDs : clusterIDs)
+    self = clusterIDs.isEmpty ? Self(of: spec, among: records) : Self(clusterIDs: clusterIDs)
   }
 
   /// Takes what members and the hosts' records say. It has no ids if the hosts are blank, or none answers.
   package init(of spec: ClusterSpec, in survey: ClusterRun.SurveyResult) {
     clusterIDs = survey.clusterIDs(spec)
-    for former in spec.hosts.flatMap({ survey.observed[$0.name]?.record($0.layout)?.formerClusters ?? [] }) {
-      replacedAt[former.clusterID] = Instant(former.restoredAt)
+    sources = spec.hosts.flatMap { survey.observed[$0.name]?.record($0.layout)?.formerClusters ?? [] }.filter {
+      $0.isSource == true
     }
   }
 
   /// Whether a snapshot is known to be of this cluster.
   public func contains(_ record: SnapshotRecord) -> Bool {
-    clusterIDs.contains(record.clusterID) && replacedAt[record.clusterID].map(record.isDatedAfter) != true
+    let copiedAt = sources.first { $0.clusterID == record.clusterID }.flatMap { Instant($0.restoredAt) }
+    return clusterIDs.contains(record.clusterID) && copiedAt.map(record.isDatedAfter) != true
   }
 }
 
@@ -50,13 +55,13 @@ extension SnapshotArchive.Contents {
   package func series(of spec: ClusterSpec) -> SnapshotSeries {
     let records = entries.map(\.record)
     let series = SnapshotSeries(of: spec, among: records.filter { !$0.isDatedAfter(lookedAt) })
-    return SnapshotSeries(of: spec, clusterIDs: series.clusterIDs, among: records)
+    return series.clusterIDs.isEmpty ? SnapshotSeries(of: spec, among: records) : series
   }
 }
 
 extension SnapshotRecord {
-  /// The ids of its cluster and of those that it replaced.
-  package var lineage: [String] { [clusterID] + (formerClusterIDs ?? []) }
+  /// The ids of its cluster and of those before it.
+  package var lineage: [String] { [clusterID] + (formerClusterIDs ?? []) + (sources ?? []).map(\.clusterID) }
 
   /// Whether most members of its cluster had the addresses of these hosts.
   package func wasTaken(on hosts: [HostSpec]) -> Bool { hosts.areMost(of: memberURLs) }

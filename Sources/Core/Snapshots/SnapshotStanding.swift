@@ -58,8 +58,8 @@ package enum SnapshotStanding: Sendable, Hashable {
 extension SnapshotStanding {
   /// Judges snapshots, each for its own cluster, by their records, sizes and proofs. No snapshot is read.
   ///
-  /// A date is only the word of one machine's clock. So it must not be in the future, and must agree with the order of
-  /// revisions.
+  /// A date is only the word of one machine's clock. So it must not be in the future, and must agree with the hosts'
+  /// clocks or with the order of revisions.
   ///
   /// - Returns: The standings, in the order of the entries.
   static func of(_ entries: [SnapshotArchive.Entry], at now: Instant) -> [SnapshotStanding] {
@@ -71,6 +71,8 @@ extension SnapshotStanding {
     for index in oldestFirst {
       let record = entries[index].record
       if let earlier = newest[record.clusterID], earlier.record.contents.lastRevision > record.contents.lastRevision {
+        // The revision does go back if a host is rolled back, and the other snapshot's date may be the wrong one.
+        guard record.isDateConfirmed != true else { continue }
         standings[index] = .doubtful(why: "it is dated after \(earlier.name), but has an older revision")
       } else {
         newest[record.clusterID] = entries[index]

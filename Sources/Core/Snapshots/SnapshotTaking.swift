@@ -17,6 +17,8 @@ public struct TakenSnapshot: Sendable, Hashable {
   public var contents: SnapshotContents
   /// The peer URLs of the configuration's hosts.
   var peerURLs: [String]?
+  /// The clusters that this one is a copy of.
+  var sources: [FormerCluster]?
 }
 
 /// Takes a snapshot of a member from the operator's machine.
@@ -40,10 +42,12 @@ struct SnapshotTaking: Sendable {
         do throws(EtcdError) { try await client.health() } catch { behind = error.why }
         let snapshot = try await client.snapshot(to: descriptor, reader: reader, progress: progress.take)
         let contents = try contents(of: reader, client, host)
-        let former = own?.clusterID == status.clusterID.description ? own?.formerClusters?.map(\.clusterID) : nil
+        let former = own?.clusterID == status.clusterID.description ? own?.formerClusters : nil
+        let sources = former?.filter { $0.isSource == true } ?? []
         return TakenSnapshot(
-          host: host.name, status: status, formerClusterIDs: former, behind: behind, snapshot: snapshot,
-          contents: contents, peerURLs: settings.spec.hosts.map(\.peerURL))
+          host: host.name, status: status, formerClusterIDs: former?.filter { $0.isSource != true }.map(\.clusterID),
+          behind: behind, snapshot: snapshot,
+          contents: contents, peerURLs: settings.spec.hosts.map(\.peerURL), sources: sources.isEmpty ? nil : sources)
       }
     } catch let error as EtcdError {
       throw RunFailure(error, of: host)

@@ -195,7 +195,7 @@ extension ExplanationSubject {
       fix: Finish it with the same snapshot, or go back with `quorate restore --undo`.
 
       restore.unknown-origin
-      The snapshot's members had the addresses of these hosts. Nothing else says that it is of this cluster.
+      The snapshot has no record, or is of the cluster that was at these addresses before. It may not be this cluster's.
       fix: Check that it is the right file.
 
       restore.unread
@@ -237,7 +237,7 @@ extension ExplanationSubject {
 
       snapshot.behind
       The snapshot may lack the latest writes. Its member had no quorum when it was taken.
-      fix: Take one from each member that answers, with `--from HOST`, and keep the one with the highest revision.
+      fix: Take one from each member that answers, with `--from HOST`, and restore the one with the highest revision.
 
       snapshot.busy
       Another run is writing a snapshot to this file.
@@ -317,6 +317,10 @@ extension ExplanationSubject {
       The snapshot was restored as a trial, and etcd does not start with it, or does not have what the snapshot holds.
       fix: Take another one with `quorate snapshot save`, and prove it with `quorate snapshot prove`.
 
+      snapshot.not-read-back
+      The store has confirmed the snapshot, but does not allow these keys to read it. So it was not compared.
+      fix: If the keys may only write on purpose, run `quorate snapshot prove` with others that may read.
+
       snapshot.not-stored
       The store said that it took the snapshot, but did not give the same bytes back. The snapshot is still on this machine.
       fix: Check the store, and any proxy in front of it. The next `quorate snapshot save` sends the snapshot again.
@@ -326,9 +330,9 @@ extension ExplanationSubject {
       fix: If the file is the one you want, restore it with `--ignore-record`.
 
       snapshot.other-cluster
-      The store has snapshots of other clusters with the same name, or of the one on other hosts that this one was
-      restored from. They stay, because that cluster may still need them.
-      fix: Nothing is needed. A configuration with that cluster's hosts prunes them.
+      The store has snapshots of other clusters with the same name, or of the one that this one is a copy of. They stay,
+      because that cluster may still need them.
+      fix: Nothing is needed. If that cluster is gone for good, remove them by hand.
 
       snapshot.proof-lost
       What a trial restore or a check found could not be kept next to the snapshot, so `quorate status` does not know of it.

@@ -36,7 +36,7 @@ extension RestoreRequest: Operation {
   func settle(_ identity: inout ClusterIdentity, by records: HostRecords) {
     identity.token = records.restores.first?.token ?? "\(records.spec.name)-\(id)"
     identity.formerClusters = (records.members + records.restores.compactMap(\.before)).formerClusters(
-      besides: identity.token, and: origin?.predecessors ?? [], at: records.now)
+      besides: identity.token, from: origin?.predecessors ?? [], at: records.now)
     identity.exists(by: records)
   }
 

@@ -36,47 +36,37 @@ package struct SnapshotOrigin: Sendable, Codable, Hashable {
 
   /// An error if the snapshot is of another cluster, a warning if nothing says whose it is.
   func findings(restoringInto target: Target) -> [Finding] {
-    let isOwn =
-      lineage.isEmpty
-      ? memberIDs.contains(where: target.memberIDs.contains) : lineage.contains(where: target.lineage.contains)
+    // A copy of the cluster has the cluster among its predecessors, and is another one all the same.
+    let isOwn = lineage.first.map(target.lineage.contains) ?? memberIDs.contains(where: target.memberIDs.contains)
     if allowsOtherCluster || isOwn { return [] }
     let wasHere = target.hosts.areMost(of: memberURLs)
-    guard let own = target.lineage.first else {
-      guard let expected = expectedClusterID, !wasHere else { return [] }
+    let allow = "if you do want its data here, add --allow-other-cluster"
+    let choose = "choose one of this cluster: quorate snapshot list"
+    switch (target.lineage.first ?? expectedClusterID, wasHere) {
+    case (let own?, false):
+      return [refusal(own: own, why: "its members were on other hosts", fix: "\(choose); \(allow)")]
+    case (let own?, true) where !target.lineage.isEmpty && !lineage.isEmpty && !target.isUnwritten:
+      let why =
+        "its members had the same addresses: it may be the cluster that was on these hosts before, or one in another network"
+      return [refusal(own: own, why: why, fix: "\(allow); otherwise \(choose)")]
+    case _ where !lineage.isEmpty && target.lineage.isEmpty: return []
+    default:
       return [
-        refusal(
-          own: expected, why: "its members were elsewhere, and the store has snapshots that were taken on these hosts")
+        Finding(
+          .warning, code: "restore.unknown-origin", what: "it is not certain that the snapshot is of this cluster",
+          why: lineage.first.map { "it is of the cluster \($0), and these hosts now have another, empty one" }
+            ?? "it has no record, and its members were \(wasHere ? "at these" : "at other") addresses",
+          fix: "check that it is the right file before you continue")
       ]
     }
-    guard wasHere else {
-      return [refusal(own: own, why: "its members were on other hosts, and no restore links the two clusters")]
-    }
-    guard lineage.isEmpty || target.isUnwritten else {
-      return [
-        refusal(
-          own: own,
-          why:
-            "its members had the same addresses, so it may be the cluster that ran on these hosts before they were reset"
-        )
-      ]
-    }
-    return [
-      Finding(
-        .warning, code: "restore.unknown-origin",
-        what: "only the members' addresses say that the snapshot is of this cluster",
-        why: lineage.first.map { "it is of the cluster \($0), and the hosts have the empty cluster \(own)" }
-          ?? "it has no record, and its members have other ids",
-        fix: "check that it is the right file before you continue")
-    ]
   }
 
-  private func refusal(own: String, why: String) -> Finding {
+  private func refusal(own: String, why: String, fix: String) -> Finding {
     Finding(
       .error, code: "restore.other-cluster",
       what: "the snapshot is of \(lineage.first.map { "the cluster \($0)" } ?? "another cluster"), not of \(own)",
       why: why,
-      fix: "choose one of this cluster: quorate snapshot list; if you do want that cluster's data here, add "
-        + "--allow-other-cluster")
+      fix: fix)
   }
 }
 
