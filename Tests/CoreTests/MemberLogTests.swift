@@ -76,6 +76,7 @@ import Testing
     return #"{"level":"\#(level)","ts":"2026-12-26T04:46:00.543Z","msg":"\#(message)"\#(error)}"#
   }
 
+  private static let members = String(repeating: "&{ID:f2cdbf49216b5d56 PeerURLs:[https://10.0.0.6:2380]} ", count: 9)
   private static let closed = "accept tcp 127.0.0.1:2380: use of closed network connection"
 
   /// The ends of the logs of etcd 3.6.14 and 3.7.1 when they fail to start, shortened.
@@ -88,7 +89,7 @@ import Testing
     ),
     ("unexpected fault address 0x7fb303e0d000\nfatal error: fault\n[signal SIGBUS: bus error code=0x2]", .damagedData),
     ("panic: assertion failed: Page expected to be: 13, but self identifies as 18446744073709551615", .damagedData),
-    (zap("fatal", "discovery failed", "proto: cannot parse invalid wire-format data"), .damagedData),
+    (zap("fatal", "discovery failed", "proto:\u{A0}cannot parse invalid wire-format data"), .damagedData),
     (zap("panic", "tocommit(228) is out of range [lastIndex(33)]. Was the raft log corrupted"), .damagedData),
     (
       "2026-12-26T04:46:22.296603Z\tpanic\tbackend/backend.go:1\tfailed to open database\t"
@@ -100,7 +101,7 @@ import Testing
     (zap("fatal", "discovery failed", "incompatible with current running cluster"), .version),
     (zap("fatal", "discovery failed", #"version \"3.7.0\" is not supported"#), .version),
     (zap("fatal", "invalid downgrade; server version is lower than determined cluster version"), .version),
-    (zap("fatal", "discovery failed", "error validating peerURLs {}: member count is unequal"), .memberList),
+    (zap("fatal", "discovery failed", "error validating peerURLs {\(members)}: member count is unequal"), .memberList),
     (zap("fatal", "discovery failed", "listen tcp 127.0.0.1:2380: bind: address already in use"), .portTaken),
     (zap("fatal", "listener failed", "open /corrupt/server.crt: no such file or directory"), .missingFile),
     (

@@ -40,7 +40,7 @@ enum LoggedCause: CaseIterable {
         // and 3.7 crashes on it.
         + [
           "crc mismatch", "wal: file not found", "wal: slice bounds", "wal: max entry size", "read wal error",
-          "failed to read wal", "proto: cannot parse", "proto: illegal", "cannot use none as id",
+          "failed to read wal", "invalid wire-format data", "proto: illegal", "cannot use none as id",
           "nil pointer dereference (in etcdserver.bootstrap)",
         ]
         // raft (`log.go`), and the check at the start (`corrupt.go`).

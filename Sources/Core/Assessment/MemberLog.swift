@@ -23,7 +23,12 @@ enum MemberLog {
   /// one.
   static func reason(in logs: [String]) -> String? {
     let found = logs.compactMap(reason)
-    return found.first { $0.weight == found.map(\.weight).max() }.map { HostWords.printable($0.text) }
+    return found.first { $0.weight == found.map(\.weight).max() }.map { shortened($0.text) }
+  }
+
+  /// A long line keeps both ends: etcd says first what it tried, and last why that failed.
+  private static func shortened(_ text: String) -> String {
+    HostWords.printable(text.count > 300 ? "\(text.prefix(140)) … \(text.suffix(140))" : text)
   }
 
   /// The last line that ended the member, or else the last of the gravest ones. Lines from before the member served no
