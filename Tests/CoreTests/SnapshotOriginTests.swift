@@ -38,6 +38,7 @@ import Testing
     var origin = SnapshotOrigin(lineage: [], urls: elsewhere)
     #expect(verdict(origin, into: ["a"]) == [.error])
     #expect(verdict(SnapshotOrigin(lineage: [], urls: here), into: ["a"]) == [.warning])
+    #expect(verdict(origin, into: ["a"], isUnwritten: true) == [.warning], "an empty cluster is like blank hosts")
     origin.memberIDs = [ObservedClusters.id(1)]
     #expect(verdict(origin, into: ["a"]) == [])
   }

@@ -43,7 +43,7 @@ package struct SnapshotOrigin: Sendable, Codable, Hashable {
     let allow = "if you do want its data here, add --allow-other-cluster"
     let choose = "choose one of this cluster: quorate snapshot list"
     switch (target.lineage.first ?? expectedClusterID, wasHere) {
-    case (let own?, false):
+    case (let own?, false) where !(lineage.isEmpty && target.isUnwritten):
       return [refusal(own: own, why: "its members were on other hosts", fix: "\(choose); \(allow)")]
     case (let own?, true) where !target.lineage.isEmpty && !lineage.isEmpty && !target.isUnwritten:
       let why =
