@@ -193,6 +193,28 @@ import Testing
     }
   }
 
+  @Test func `A snapshot is asked for by gRPC, not through the JSON gateway`() async throws {
+    try await withAuthority { authority in
+      let (listener, port) = try Sockets.listen()
+      let client = try client(port, authority)
+      let task = Task { try await client.snapshot(to: -1) }
+      let hello: [UInt8] = await withCheckedContinuation { continuation in
+        Thread.detachNewThread {
+          let peer = accept(listener, nil, nil)
+          var bytes = [UInt8](repeating: 0, count: 4096)
+          recv(peer, &bytes, bytes.count, 0)
+          close(listener)
+          close(peer)
+          continuation.resume(returning: bytes)
+        }
+      }
+      // The first message of TLS lists the protocols, each after its length. The gateway is asked by HTTP/1.1 alone.
+      #expect(Data(hello).range(of: Data("\u{2}h2\u{8}http/1.1".utf8)) != nil)
+      _ = await task.result
+      await client.close()
+    }
+  }
+
   @Test(arguments: [
     "HTTP/1.1 200 OK\r\n\r\nhello\n", "HTTP/1.1 200 OK\r\n\r\n", "HTTP/1.1 200 OK\r\n\r\n\0\0\0\0\u{2}\u{1a}\u{7}",
     "HTTP/1.1 200 OK\r\n\r\n\0\0\0\0\u{3}\u{1a}\u{1}A",
