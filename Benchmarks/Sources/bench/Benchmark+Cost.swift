@@ -51,13 +51,14 @@ extension Benchmark {
           Series(title: "  the command's own time", series: series, metric: "wall", digits: 1),
         ]
       },
-      figures: [
-        Figure(title: "defrag, to any member", limit: 0.5) { $0("etcd", "slowest") },
-        Figure(title: "defrag, through an API server", limit: 0.5) { $0("kubernetes", "slowest") },
-        Figure(title: "defrag above the floor", limit: 0.5) {
-          difference($0("etcd", "slowest"), $0("floor", "slowest"))
-        },
-      ])
+      // A member that starts has the others hash their data. At 2 GB that alone takes more than half a second.
+      figures: ways.filter { ["etcd", "kubernetes"].contains($0.1) }.map { title, series in
+        size < 1000
+          ? Figure(title: title, limit: 0.5) { $0(series, "slowest") }
+          : Figure(title: "\(title), above the floor", limit: 0.5) {
+            difference($0(series, "slowest"), $0("floor", "slowest"))
+          }
+      })
   }
 
   private static func snapshotSave(_ size: Int) -> Benchmark {
