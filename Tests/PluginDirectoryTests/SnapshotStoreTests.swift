@@ -64,7 +64,7 @@ import Testing
       """)
     let empty = await run("snapshot", "list", in: folder)
     #expect(empty.status == 0, "\(empty.errorText)")
-    #expect(empty.text == "No snapshot of prod is in the store.\n")
+    #expect(empty.text == "No snapshot of prod is in my-store.\n")
     let absent = await run("snapshot", "list", "--store", "my-store://elsewhere", in: folder)
     #expect(absent.status == 1 && absent.errorText.contains("the store my-store does not list its files"))
     let unknown = await run("snapshot", "list", "--store", "your-store://elsewhere", in: folder)
