@@ -75,6 +75,18 @@ import Testing
     }
   }
 
+  @Test func `Hosts that an earlier release has set up are restored without an apply first`() async throws {
+    try await Laptop.scenario { laptop in
+      try await begun(laptop)
+      let script = laptop.quorateFolder(0) + "/supervise.sh"
+      let aged = try await laptop.someone.run("sed", "-i", "$a# An earlier release.", script)
+      try #require(aged.status == 0, "\(aged.everything)")
+      let restored = try await laptop.someone.quorate("restore", "backup.db", "--cluster", "laptop")
+      #expect(restored.status == 0, "\(restored.everything)")
+      try await expectRestored(laptop)
+    }
+  }
+
   @Test(.long) func `A cluster that lost all its data comes back from a snapshot, and its control plane restarts`()
     async throws
   {

@@ -122,7 +122,7 @@ extension ExplanationSubject {
       fix: Name the host to restore from with `--from-member HOST`.
 
       restore.not-ready
-      A host lacks certificates, or the service that runs its member is not set up as configured.
+      A host whose member serves lacks certificates, or has some that must be replaced.
       fix: Fix that first, with `quorate apply` or `quorate certs renew`.
 
       restore.nothing-before

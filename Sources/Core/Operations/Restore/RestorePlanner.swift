@@ -45,15 +45,13 @@ struct RestorePlanner {
     // If a member is down anyway, it gets what it lacks first; for one that serves, there are other commands.
     // But one that is still to be taken over is taken over by the restore.
     let isReadied = { (part: HostDifference) in !part.host.isHealthy || input.isAdopting(part.host) }
-    for part in parts where !isReadied(part) && (!part.orders.isEmpty || part.changesService) {
+    for part in parts where !isReadied(part) && !part.orders.isEmpty {
       findings.append(
         Finding(
           .error, code: "restore.not-ready", host: part.host.host.name,
           what: "\(part.host.host.name) is not ready for a restore",
-          why: part.orders.isEmpty
-            ? "the service that runs the member is not set up as configured"
-            : "certificates are missing or must be replaced: "
-              + "\(part.orders.map(\.role.rawValue).joined(separator: ", "))",
+          why: "certificates are missing or must be replaced: "
+            + "\(part.orders.map(\.role.rawValue).joined(separator: ", "))",
           fix: "fix that first: quorate apply, or quorate certs renew"))
     }
     guard parts.count == input.spec.hosts.count, !parts.isEmpty else {
@@ -72,7 +70,11 @@ struct RestorePlanner {
     }
     stages += parts.filter(isReadied).readying
     add(.preparing) { preparing($0, id) }
-    add(.stopping) { part in ((FormerUnit(part.host)?.ending ?? []) + part.host.service.stop).map(Step.execute) }
+    // What runs a member may be out of date, as after an update of Quorate. That must not stand in a restore's way.
+    add(.stopping) { part in
+      ((FormerUnit(part.host)?.ending ?? []) + part.host.service.stop).map(Step.execute)
+        + (isReadied(part) ? [] : part.service)
+    }
     add(.restoring) { restoring($0, id) }
     let nodes = RestoredControlPlane(input: input)
     if let stage = nodes.stage(after: stages.map(\.id)) { stages.append(stage) }
