@@ -12,6 +12,12 @@ import Testing
     try await laptop.awaitEnd(of: process)
     try file.write(contentsOf: Data(repeating: 0xA5, count: 5 * 4096))
     try file.close()
+    // Until etcd has tried that file, the member is only one that was killed. The test's time limit bounds this.
+    let log = URL(filePath: laptop.quorateFolder(member) + "/member.log")
+    while try Data(contentsOf: log).range(of: Data("invalid database".utf8)) == nil {
+      try Task.checkCancellation()
+      await Task.yield()
+    }
   }
 
   @Test func `No command calls a cluster healthy if its members cannot read their data`() async throws {

@@ -12,8 +12,9 @@ struct Laptop: Sendable {
   /// - Parameters:
   ///   - members: The number of hosts in the configuration.
   ///   - spare: How many more hosts to reserve ports for.
-  init(members: Int = 3, spare: Int = 0) throws {
-    someone = try Operator(at: .here)
+  ///   - parent: Where its folder is made; nil: with the temporary files.
+  init(members: Int = 3, spare: Int = 0, in parent: URL? = nil) throws {
+    someone = try Operator(at: .here, in: parent)
     ports = LoopbackPorts.free((members + spare) * 3).map(Int.init)
     var file = ClusterFile.laptop(ports: Array(ports.prefix(members * 3)))
     if spare > 0 { file.spec.append("allowEvenMembers: true") }
@@ -22,12 +23,12 @@ struct Laptop: Sendable {
 
   /// Runs a scenario and ends the members, whatever the outcome.
   static func scenario(
-    members: Int = 3, spare: Int = 0, _ body: (Laptop) async throws -> Void
+    members: Int = 3, spare: Int = 0, in parent: URL? = nil, _ body: (Laptop) async throws -> Void
   ) async throws {
     let began = ContinuousClock.now
     // For the list of the slowest tests (scripts/test).
     defer { print("took: \((ContinuousClock.now - began).components.seconds) \(Test.current?.displayName ?? "")") }
-    let laptop = try Laptop(members: members, spare: spare)
+    let laptop = try Laptop(members: members, spare: spare, in: parent)
     do { try await body(laptop) } catch {
       await laptop.end()
       throw error

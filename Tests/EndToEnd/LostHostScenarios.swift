@@ -9,7 +9,8 @@ import Testing
     let files = FileManager.default
     try files.createDirectory(atPath: disk + "/etcd", withIntermediateDirectories: true)
     defer { try? files.removeItem(atPath: disk) }
-    try await Laptop.scenario { laptop in
+    // The usual folder for temporary files may be on that very file system.
+    try await Laptop.scenario(in: URL(filePath: "/var/tmp")) { laptop in
       let (someone, folder) = (laptop.someone, laptop.root(2) + "/var/lib/etcd")
       try await laptop.found()
       let ids = try await laptop.memberIDs()

@@ -14,9 +14,10 @@ final class Operator: Sendable {
   let folder: URL
 
   /// Makes a user with an empty folder, which is removed when the value is released.
-  init(at place: Place) throws {
+  init(at place: Place, in parent: URL? = nil) throws {
     self.place = place
-    folder = FileManager.default.temporaryDirectory.appending(path: "quorate-operator-\(UUID().uuidString.prefix(8))")
+    folder = (parent ?? FileManager.default.temporaryDirectory).appending(
+      path: "quorate-operator-\(UUID().uuidString.prefix(8))")
     try FileManager.default.createDirectory(
       at: folder.appending(path: "home"), withIntermediateDirectories: true, attributes: [.posixPermissions: 0o700])
   }

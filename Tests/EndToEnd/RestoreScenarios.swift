@@ -152,7 +152,7 @@ import Testing
         let refused = try await laptop.someone.quorate("restore", name, "--cluster", "laptop")
         #expect(refused.status == 1)
         #expect(refused.errorOutput.contains("\(name) is not a complete snapshot"), "\(refused.everything)")
-        #expect(refused.errorOutput.contains("nothing was changed on any host"), "\(refused.everything)")
+        #expect(refused.errorOutput.contains("this run changed nothing on any host"), "\(refused.everything)")
       }
       #expect(try (0..<3).map(laptop.process) == processes)
     }
