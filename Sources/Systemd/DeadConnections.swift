@@ -1,8 +1,7 @@
 /// Lets a member shut down although another member's host has gone silent.
 ///
-/// Before 3.6, a leader asks its peers for their versions without a timeout (etcd `server/etcdserver/cluster_util.go`,
-/// `getVersion`). If a peer's host has lost its power or its network, that request hangs until TCP gives up, even after
-/// the peer was removed. A shutdown waits for it, so etcd is killed when its grace period ends.
+/// If a peer's host has lost its power or its network, a leader's request to it can hang until TCP gives up, even after the
+/// peer was removed. A shutdown waits for it, so etcd is killed when its grace period ends.
 package enum DeadConnections {
   /// Shell text that closes the connections to each endpoint that one of these processes has retransmitted to three
   /// times in a row. It never fails; without `ss`, or a kernel that can close sockets, it does nothing.
