@@ -47,6 +47,8 @@ import Testing
         let health = try await someone.quorate("health", "--max-backup-age", "1h")
         #expect(health.status == 0 && health.output.contains("last backup"), "\(health.everything)")
         for name in ["a.db", "b.db"] {
+          // Two snapshots of the same data in the same second are copies, and would share a place.
+          try #require(try await second.etcdctl(0, ["put", "next", name]).status == 0)
           try #require(try await someone.quorate("snapshot", "save", "\(store)/\(name)").status == 0)
         }
         let pruned = try await someone.quorate("snapshot", "prune", "--keep", "1", "--yes")
