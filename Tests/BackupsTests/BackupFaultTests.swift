@@ -225,6 +225,15 @@ import Testing
     #expect(try await site.list(cluster) == [names[0]: .unproven, names[1]: .unproven])
   }
 
+  @Test func `A proxy's page condemns no snapshot if the store cannot be listed either`() async throws {
+    let name = try await site.save(cluster)
+    site.store.fault.withLock { $0 = .sendsPage }
+    site.store.stopsListing.withLock { $0 = true }
+    await #expect(throws: RunFailure.self) { try await site.prove(name) }
+    site.store.stopsListing.withLock { $0 = false }
+    #expect(try await site.list(cluster) == [name: .unproven])
+  }
+
   @Test func `After the revision went back, a snapshot counts if the hosts confirm its date`() async throws {
     let before = try await site.save(later)
     let after = try await site.send(try await site.take(cluster, knowsHostsClock: true))

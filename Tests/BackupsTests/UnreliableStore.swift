@@ -26,6 +26,9 @@ final class UnreliableStore: SnapshotStore {
   let fault = Mutex<Fault?>(nil)
   /// Whether it refuses every read.
   let isWriteOnly = Mutex(false)
+  /// Whether it lists nothing more once it has sent a snapshot.
+  let stopsListing = Mutex(false)
+  private let hasSent = Mutex(false)
   private let calls = Mutex(0)
 
   /// The names of the snapshots in it.
@@ -38,6 +41,9 @@ final class UnreliableStore: SnapshotStore {
 
   func list() async throws(SnapshotStoreError) -> [StoredFile] {
     try answer()
+    if stopsListing.withLock({ $0 }), hasSent.withLock({ $0 }) {
+      throw SnapshotStoreError(.failed, what: "no list", why: "the server is busy")
+    }
     return files.withLock { $0.map { Self.file($0.key, $0.value) } }
   }
 
@@ -69,6 +75,7 @@ final class UnreliableStore: SnapshotStore {
     guard case .descriptor(let descriptor) = request.output else {
       return GetReply(bytes: Int64(bytes.count), output: bytes)
     }
+    hasSent.withLock { $0 = stopsListing.withLock { $0 } }
     if fault.withLock({ $0 }) == .sendsPage { bytes = Array("Blocked by policy".utf8) }
     if !bytes.isEmpty, fault.withLock({ $0 }) == .spoilsOneDownload {
       fault.withLock { $0 = nil }

@@ -94,16 +94,24 @@ final class SnapshotFilter: Sendable {
   /// - Returns: Why the program failed by itself, if it did; else that error.
   func abandon(after error: RunFailure) async -> RunFailure {
     let hadEnded = release.isDone.withLock { $0 || process.hasEnded }
+    let hasStoppedReading = hasStoppedReading
     closeInput()
     release.isDone.withLock { isDone in
       if !hadEnded, !isDone { process.signal(SIGTERM) }
     }
     for await case .failure(let failure) in done where failure.subject == .snapshot(.program) { return failure }
-    // A member's fault looks different.
-    guard error.subject == .etcd(.noSnapshot), error.why.hasSuffix("pipe") else { return error }
+    guard error.subject == .etcd(.noSnapshot), hasStoppedReading else { return error }
     return RunFailure(
       code: "snapshot.command", what: "\(program) did not take the whole snapshot",
       why: "it stopped reading before the snapshot's end", fix: "try the command by itself")
+  }
+
+  /// Whether the program has closed its end of the input.
+  private var hasStoppedReading: Bool {
+    isInputOpen.withLock { isOpen in
+      var entry = pollfd(fd: input, events: 0, revents: 0)
+      return isOpen && poll(&entry, 1, 0) == 1
+    }
   }
 
   private func closeInput() {

@@ -12,7 +12,7 @@ extension SnapshotInput {
   func storedFault(against record: SnapshotRecord) async throws(RunFailure) -> String? {
     let raw = SnapshotInput(path: path, stored: stored)
     guard try await raw.readFault(record) != nil else { return nil }
-    return try await raw.readFault(record)
+    return try await raw.forVerdict.readFault(record)
   }
 
   private func readFault(_ record: SnapshotRecord) async throws(RunFailure) -> String? {

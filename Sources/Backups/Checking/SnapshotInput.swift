@@ -23,9 +23,18 @@ package struct SnapshotInput: Sendable {
   package var through: [String]?
   /// Where it is in a store; nil: it is a file.
   package let stored: Stored?
+  /// Whether a download fails if its size cannot be compared with the store's list.
+  private var needsListedSize = false
 
   package init(path: String, through: [String]? = nil, stored: Stored? = nil) {
     (self.path, self.through, self.stored) = (path, through, stored)
+  }
+
+  /// The same snapshot, for a read that may condemn it. Only the store's list tells a proxy's page from damage.
+  var forVerdict: SnapshotInput {
+    var input = self
+    input.needsListedSize = true
+    return input
   }
 
   /// Its store and its name there. The store of a file is its folder.
@@ -59,7 +68,7 @@ package struct SnapshotInput: Sendable {
   private typealias Download = Task<RunFailure?, Never>
 
   private func open() async throws(RunFailure) -> (stream: SnapshotSource.Stream, download: Download?) {
-    let (stream, download) = if let stored { try Self.download(stored) } else { (try openFile(), nil as Download?) }
+    let (stream, download) = if let stored { try self.download(stored) } else { (try openFile(), nil as Download?) }
     guard let through else { return (stream, download) }
     do throws(RunFailure) { return (try Self.filtered(stream, through), download) } catch {
       _ = await stream.close()
@@ -85,14 +94,18 @@ package struct SnapshotInput: Sendable {
     throw RunFailure(code: "snapshot.file", what: "cannot read \(path)", why: why, fix: "check the path")
   }
 
-  private static func download(_ stored: Stored) throws(RunFailure) -> (SnapshotSource.Stream, Download?) {
+  private func download(_ stored: Stored) throws(RunFailure) -> (SnapshotSource.Stream, Download?) {
     let (reader, writer) = try Self.pipe()
     let download = Task { () -> RunFailure? in
       defer { close(writer) }
       let bytes: Int64
       do throws(RunFailure) { bytes = try await stored.archive.read(stored.name, to: writer) } catch { return error }
-      // A proxy's page says nothing about the snapshot. If the store cannot be listed, the bytes must speak for themselves.
-      guard let listed = try? await stored.archive.file(named: stored.name), listed.bytes != bytes else { return nil }
+      let listed: StoredFile?
+      do throws(RunFailure) { listed = try await stored.archive.file(named: stored.name) } catch {
+        // Keys that may only read are enough for a snapshot that turns out whole.
+        return needsListedSize ? error : nil
+      }
+      guard let listed, listed.bytes != bytes else { return nil }
       return RunFailure(
         code: "snapshot.store", what: "the store did not send \(listed.address)",
         why: "it lists \(listed.bytes) bytes, and \(bytes) came", fix: "check the store, and any proxy in front of it")

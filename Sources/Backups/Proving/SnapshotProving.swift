@@ -91,7 +91,7 @@ package struct SnapshotProving: Sendable {
     do throws(RunFailure) { return try await copy(input, record, to: path) } catch {
       guard error.subject == .snapshot(.useless) else { throw error }
       report(.fetchingAgain(after: error))
-      return try await copy(input, record, to: path)
+      return try await copy(input.forVerdict, record, to: path)
     }
   }
 

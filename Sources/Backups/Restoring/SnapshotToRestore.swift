@@ -54,7 +54,10 @@ package struct SnapshotToRestore: Sendable {
       try? await home.archive.contents(of: spec.name)
     }
     guard let contents = found ?? nil else {
-      return report(.note("The store cannot be listed, so it is unknown whether this snapshot was ever proven."))
+      return report(
+        .note(
+          "The store cannot be listed. So it is unknown whether this snapshot was ever proven, and, if the hosts are "
+            + "blank, whether they had another cluster."))
     }
     let all = contents.snapshots(of: contents.series(of: spec))
     let own = all.filter { !$0.standing.isForeign }.compactMap(\.entry?.record)

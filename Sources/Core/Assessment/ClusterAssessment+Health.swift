@@ -23,7 +23,7 @@ extension ClusterAssessment {
     let observation = observation ?? survey.cluster(settings.spec)
     var look = HealthLook(observation: observation, health: ClusterHealth(observation))
     guard !look.health.isHealthy else { return look }
-    let services = await services(survey)
+    let (services, unasked) = await services(survey)
     let diagnoses = services.compactMapValues(\.diagnosis)
     var causes = await standingCauses(survey, look.observation, services)
     let deadline = ContinuousClock.now + patience
@@ -49,6 +49,9 @@ extension ClusterAssessment {
     causes.merge(await causesInProcesses(on: unexplained, look.observation, trouble)) { first, _ in first }
     for (index, member) in look.observation.members.enumerated() {
       if sessions[member.host] == nil { trouble[member.host, default: MemberTrouble()].isUnasked = true }
+      if let error = unasked[member.host], failing.contains(member.host) {
+        trouble[member.host, default: MemberTrouble()].lookFailure = error.why
+      }
       guard let cause = causes[member.host] else { continue }
       trouble[member.host, default: MemberTrouble()].cause = cause
       if case .unreachable = member.health { look.observation.members[index].health = .unreachable(cause.what) }
@@ -70,7 +73,8 @@ extension ClusterAssessment {
       return seen.hasData(host.layout)
     }
     guard !silent.observed.isEmpty else { return [] }
-    let trouble = await trouble(observation, await services(silent).compactMapValues(\.diagnosis), withReasons: true)
+    let diagnoses = await services(silent).replies.compactMapValues(\.diagnosis)
+    let trouble = await trouble(observation, diagnoses, withReasons: true)
     return ClusterHealth(observation, trouble: trouble).damage(trouble)
   }
 
@@ -91,15 +95,19 @@ extension ClusterAssessment {
     return observation
   }
 
-  /// What the service manager says of each host's member.
-  private func services(_ survey: ClusterRun.SurveyResult) async -> [String: ServiceReply] {
-    var services: [String: ServiceReply] = [:]
+  /// What the service manager says of each host's member, or why it cannot.
+  private func services(
+    _ survey: ClusterRun.SurveyResult
+  ) async -> (replies: [String: ServiceReply], errors: [String: PluginError]) {
+    var (replies, errors): ([String: ServiceReply], [String: PluginError]) = ([:], [:])
     for host in settings.spec.hosts {
       guard let observed = survey.observed[host.name] else { continue }
       let context = context(of: host, token: nil, phase: .existing)
-      services[host.name] = try? await settings.plugins.serviceManager.service(for: context, answers: observed.answers)
+      do throws(PluginError) {
+        replies[host.name] = try await settings.plugins.serviceManager.service(for: context, answers: observed.answers)
+      } catch { errors[host.name] = error }
     }
-    return services
+    return (replies, errors)
   }
 
   /// Asks the hosts of silent members what is wrong with them.

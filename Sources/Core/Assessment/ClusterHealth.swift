@@ -211,7 +211,8 @@ public struct ClusterHealth: Sendable, Codable, Hashable {
             .error, code: "etcd.member-unreachable", host: member.host,
             what: (known?.failure == nil ? "the member does not answer" : "the member does not come up")
               + (known?.isDataDamaged == true ? ": its data is damaged" : ""),
-            why: known?.text ?? why,
+            why: known?.text ?? why
+              + (known?.lookFailure.map { "; the cause is unknown, because the service manager failed: \($0)" } ?? ""),
             fix: known.map { fix($0, of: member.host, isRebuilt: Self.canBeRebuilt(facts, trouble)) } ?? ""))
       }
     }

@@ -8,6 +8,8 @@ public struct MemberTrouble: Sendable, Codable, Hashable {
   var cause: Finding?
   /// True if the host could not be reached: the member may well serve.
   var isUnasked: Bool?
+  /// Why the service manager could not say how to look for the cause.
+  var lookFailure: String?
 
   /// Makes a value.
   public init(failure: String? = nil, reason: String? = nil) {

@@ -75,8 +75,8 @@ struct DisarmPlanner {
           Finding(
             .error, code: "alarm.cause-stands", what: "the members may hold different data",
             why: "\(facts.text(of: alarm)): a member with different data must not serve\(unknown)",
-            fix:
-              "quorate health names the member that differs: stop it, move its data away, then quorate alarms disarm, then "
+            fix: (unknown.isEmpty ? "" : "first get every member to answer; then ")
+              + "quorate health names the member that differs: stop it, move its data away, then quorate alarms disarm, then "
               + "quorate apply"
           )
         ]
