@@ -2,7 +2,7 @@ internal import CSpawn
 import Glibc
 
 /// A program on this machine that is about to be started. Quorate starts everything here this way
-/// (`docs/decisions/0016`).
+/// (`docs/decisions/small-libraries.md`).
 ///
 /// The process receives every signal, even those that this one blocks or ignores, and has no descriptors except those
 /// that it is given.

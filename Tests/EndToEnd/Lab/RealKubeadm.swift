@@ -18,7 +18,7 @@ extension OnTheLab {
       for host in Lab.hosts { #expect(try await compareManifest(of: host) == "existing") }
     }
 
-    /// Before 1.21, kubeadm's leaves have no basicConstraints; ours say CA:FALSE (decision 0005).
+    /// Before 1.21, kubeadm's leaves have no basicConstraints; ours say CA:FALSE (docs/decisions/certificates.md).
     @Test(.long) func `Every certificate says what kubeadm's says, with each member's own names`() async throws {
       let someone = try await Lab.blank(.lab(also: ["issuer: {plugin: openssl, with: {keyAlgorithm: RSA-2048}}"]))
       let apply = try await someone.quorate("apply", "--yes")
