@@ -19,7 +19,7 @@ extension OnTheLab.Installing {
           PageBlock("README.md"),
           replacing: [
             "10.0.0.11": Lab.hosts[0].address, "10.0.0.12": Lab.hosts[1].address, "10.0.0.13": Lab.hosts[2].address,
-            " --user": " --name prod --user", "quorate apply": naming + "\nquorate apply",
+            "quorate apply": naming + "\nquorate apply",
           ])
         #expect(ending.output.contains("+ kubelet v1.33.4"), "\(ending.everything)")
       }
