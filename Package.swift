@@ -70,7 +70,7 @@ let bundled: [Target] = [
   plugin("KubeadmWriter", needs: ["QuorateKubeadm"]),
   plugin("UnitFile", needs: ["QuorateKubeadm"]),
   plugin("FolderStore"),
-  plugin("S3Store", needs: ["CCurl", "COpenSSL", "QuorateProcesses"]),
+  plugin("S3Store", needs: ["QuorateHTTP", "CCurl", "COpenSSL", "QuorateProcesses"]),
 ]
 
 /// Plugins that come as libraries, and are in no program: the target that exports one, and what it exports.
@@ -81,7 +81,7 @@ let loadable: [Target] = [
   .target(
     name: "PKCS11Library", dependencies: ["PKCS11Issuer", "QuoratePluginKit"],
     path: "Sources/Plugins/PKCS11Issuer/Library", swiftSettings: settings),
-  plugin("CFSSLIssuer", needs: ["QuoratePluginKit", "QuoratePKI", "CCurl"], exclude: ["Library"]),
+  plugin("CFSSLIssuer", needs: ["QuoratePluginKit", "QuoratePKI", "QuorateHTTP", "CCurl"], exclude: ["Library"]),
   .target(
     name: "CFSSLLibrary", dependencies: ["CFSSLIssuer", "QuoratePluginKit"],
     path: "Sources/Plugins/CFSSLIssuer/Library", swiftSettings: settings),
@@ -150,7 +150,8 @@ let package = Package(
     // What hosts lack: which programs belong together, where they come from, and the file that brings them to sites without a
     // network.
     module(
-      "Provisioning", needs: ["QuorateCore", "QuorateKubeadm", "QuoratePKI", "QuorateProcesses", "CCurl"],
+      "Provisioning",
+      needs: ["QuorateCore", "QuorateKubeadm", "QuoratePKI", "QuorateProcesses", "QuorateHTTP", "CCurl"],
       resources: [.embedInCode("Supplies/packages.sh")]),
     // Snapshots on the operator's side: taking, checking, keeping, pruning, proving and comparing them.
     module("Backups", needs: ["QuorateCore", "QuorateEtcd", "QuoratePKI", "QuorateProcesses", "FolderStore"]),
@@ -161,7 +162,8 @@ let package = Package(
     module("Configuration", needs: ["QuorateCore", "QuorateReading", "QuorateInventories"]),
     module("PKI", needs: ["QuorateContracts", "COpenSSL", "CMemoryWiping"], exclude: ["COpenSSL", "CMemoryWiping"]),
     .target(name: "CMemoryWiping", dependencies: ["COpenSSL"], path: "Sources/PKI/CMemoryWiping"),
-    module("Etcd", needs: ["QuorateContracts", "QuorateEtcdAPI", "CCurl", "COpenSSL"], exclude: ["CCurl"]),
+    module("HTTP", needs: ["QuorateContracts", "CCurl"], exclude: ["CCurl"]),
+    module("Etcd", needs: ["QuorateContracts", "QuorateEtcdAPI", "QuoratePKI", "QuorateHTTP", "CCurl", "COpenSSL"]),
     .systemLibrary(name: "CPluginABI", path: "Sources/PluginSystem/ABI/include"),
     pluginSystem("Messages", needs: ["QuorateContracts", "QuorateKubeadm"]),
     pluginSystem(
@@ -198,7 +200,7 @@ let package = Package(
       ]),
     library("CLibYAML", in: "Reading", pkgConfig: "yaml-0.1", package: "libyaml-dev"),
     library("COpenSSL", in: "PKI", pkgConfig: "libcrypto", package: "libssl-dev"),
-    library("CCurl", in: "Etcd", pkgConfig: "libcurl", package: "libcurl4-openssl-dev"),
+    library("CCurl", in: "HTTP", pkgConfig: "libcurl", package: "libcurl4-openssl-dev"),
     .target(name: "CSpawn", path: "Sources/Processes/CSpawn"),
     library("CLibSSH2", in: "Plugins/SSHTransport", pkgConfig: "libssh2", package: "libssh2-1-dev"),
     .executableTarget(

@@ -199,4 +199,11 @@ public enum ExitStatus: Sendable, Codable, Hashable {
 public enum StreamTarget: Sendable, Codable, Hashable {
   /// A TCP port of an IP address or name; an IPv6 address without brackets.
   case tcp(host: String, port: UInt16)
+
+  /// Its parts, and both as text: `[fd00::1]:2379`.
+  package var parts: (host: String, port: UInt16, address: String) {
+    switch self {
+    case .tcp(let host, let port): (host, port, host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)")
+    }
+  }
 }

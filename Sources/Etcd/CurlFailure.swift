@@ -108,46 +108,17 @@ extension EtcdError {
     }
     // A refusal with an alert comes before any request was read.
     mayHaveHappened = false
-    switch CertificateTime(of: credentials.certificate) {
-    case .expired:
+    let now = Instant(secondsSinceEpoch: Int64(time(nil)))
+    switch credentials.parsedCertificate {
+    case let certificate? where certificate.notAfter < now:
       (code, why) = (.clientCertificateExpired, "it refused the client certificate, which has expired")
       fix = "renew the client certificate"
-    case .notYetValid:
+    case let certificate? where certificate.notBefore > now:
       (code, why) = (.clientCertificateRefused, "it refused the client certificate, which is not valid yet")
       fix = "compare the clocks of this machine and the host"
-    case .valid, .unknown:
+    default:
       (code, why) = (.clientCertificateRefused, "it refused the client certificate (TLS alert: \(alert))")
       fix = "the member's trusted CA must be the client certificate's issuer, and the clocks must agree"
     }
-  }
-}
-
-/// How the present time relates to a certificate's validity.
-enum CertificateTime {
-  case valid
-  case expired
-  case notYetValid
-  case unknown
-
-  /// Looks at the first certificate of a PEM text.
-  init(of pem: [UInt8]) {
-    self =
-      Self.withFirst(of: pem) { certificate in
-        let now = time(nil)
-        if ASN1_TIME_cmp_time_t(X509_get0_notAfter(certificate), now) == -1 { return .expired }
-        return ASN1_TIME_cmp_time_t(X509_get0_notBefore(certificate), now) == 1 ? .notYetValid : .valid
-      } ?? .unknown
-  }
-
-  /// Calls the body with the first certificate in a PEM text; nil if there is none.
-  static func withFirst<Value>(of pem: [UInt8], _ body: (OpaquePointer) -> Value?) -> Value? {
-    let certificate = pem.withUnsafeBytes { bytes -> OpaquePointer? in
-      guard let bio = BIO_new_mem_buf(bytes.baseAddress, Int32(clamping: bytes.count)) else { return nil }
-      defer { BIO_free(bio) }
-      return PEM_read_bio_X509(bio, nil, nil, nil)
-    }
-    guard let certificate else { return nil }
-    defer { X509_free(certificate) }
-    return body(certificate)
   }
 }

@@ -1,3 +1,4 @@
+internal import QuorateHTTP
 internal import CCurl
 internal import Glibc
 internal import QuorateContracts
@@ -10,8 +11,7 @@ internal import QuorateEtcdAPI
 /// (127.0.0.1 through two SSH connections): libcurl would mistake one connection for the other.
 final class CurlSession {
   let multi: UnsafeMutableRawPointer
-  private let easy: UnsafeMutableRawPointer
-  private let errorText: UnsafeMutablePointer<CChar>
+  private let curl: CurlHandle
   private let endpoint: NetworkEndpoint
   private let credentials: EtcdCredentials
   private var transfer = Transfer()
@@ -19,41 +19,24 @@ final class CurlSession {
   /// The state of the present exchange.
   private struct Transfer {
     var stream = StreamHandover(nil)
-    var isReady = false
-    var body: [UInt8] = []
-    var limit = 0
-    var sink: (any BodySink)?
-    var fieldBytes = 0
-    var fields: [String: String] = [:]
+
     var stop: Failure.Stop?
     /// libcurl's line about a TLS alert. The error buffer may hold an earlier message instead, for example that a
     /// connection closed by the member has no peer.
     var alert: String?
-    var isCancelled: @Sendable () -> Bool = { false }
+
   }
 
-  private static let isLibraryReady = curl_global_init(Int(CURL_GLOBAL_DEFAULT)) == CURLE_OK
-
   init?(endpoint: NetworkEndpoint, credentials: EtcdCredentials) {
-    guard Self.isLibraryReady, let multi = curl_multi_init() else { return nil }
-    guard let easy = curl_easy_init() else {
-      curl_multi_cleanup(multi)
-      return nil
-    }
+    guard let curl = CurlHandle(), let multi = curl_multi_init() else { return nil }
     self.multi = multi
-    self.easy = easy
+    self.curl = curl
     self.endpoint = endpoint
     self.credentials = credentials
-    errorText = .allocate(capacity: Int(CURL_ERROR_SIZE))
-    errorText.initialize(repeating: 0, count: Int(CURL_ERROR_SIZE))
   }
 
   /// Closes the connection. The multi handle must not be woken after this.
-  func close() {
-    curl_easy_cleanup(easy)
-    curl_multi_cleanup(multi)
-    errorText.deallocate()
-  }
+  func close() { curl_multi_cleanup(multi) }
 
   /// Returns when the multi handle is woken, or after a minute.
   func wait() { curl_multi_poll(multi, nil, 0, 60_000, nil) }
@@ -65,63 +48,51 @@ final class CurlSession {
   ///   - descriptor: A connected stream for the next connection; this call owns it.
   ///   - isCancelled: Asked whenever libcurl wakes.
   func run(_ exchange: Exchange, descriptor: Int32?, isCancelled: @escaping @Sendable () -> Bool) -> Outcome {
-    transfer = Transfer()
-    transfer.stream = StreamHandover(descriptor)
-    transfer.limit = exchange.limit
-    transfer.isCancelled = isCancelled
-    transfer.sink = exchange.form.sink
-    errorText[0] = 0
+    transfer = Transfer(stream: StreamHandover(descriptor))
     defer {
-      curl_easy_reset(easy)
+      curl.reset()
       transfer.stream.closeUnused()
-      transfer = Transfer()
     }
-    // The blobs are not copied: they stay in place while libcurl may read them, which is until the reset.
-    return credentials.key.withBytes { key in
-      credentials.certificate.withUnsafeBytes { certificate in
-        credentials.authority.withUnsafeBytes { authority in
-          let blobs = [
-            (CURLOPT_SSLKEY_BLOB, key), (CURLOPT_SSLCERT_BLOB, certificate), (CURLOPT_CAINFO_BLOB, authority),
-          ]
-          // They may only be left out together, if there is no certificate to show and no CA to trust; a single
-          // missing one is a fault.
-          return perform(exchange, blobs: blobs.allSatisfy(\.1.isEmpty) ? [] : blobs)
-        }
-      }
+    curl.begin(endpoint.url() + exchange.path, limit: exchange.limit) { [self] bytes in
+      guard let sink = exchange.form.sink, curl.status == 200 else { return .collect }
+      guard let why = sink.take(bytes, isCancelled: isCancelled) else { return .consumed }
+      transfer.stop = isCancelled() ? .cancelled : .sink(why)
+      return .abort
     }
+    configure()
+    configure(exchange)
+    let (key, certificate, authority) = (credentials.key, credentials.certificate, credentials.authority)
+    // All three may be empty together; a single empty one is an error.
+    if key.count == 0, certificate.isEmpty, authority.isEmpty { return perform(exchange, isCancelled) }
+    return curl.withTLS(key: key, certificate: certificate, authority: authority) { perform(exchange, isCancelled) }
   }
 
-  private func perform(_ exchange: Exchange, blobs: [(CURLoption, UnsafeRawBufferPointer)]) -> Outcome {
-    var lists: [UnsafeMutablePointer<curl_slist>?] = []
-    defer { for list in lists { curl_slist_free_all(list) } }
-    var codes = configure() + blobs.map { quorate_curl_set_blob(easy, $0.0, $0.1.baseAddress, $0.1.count) }
-    codes += configure(exchange, lists: &lists)
-    guard codes.allSatisfy({ $0 == CURLE_OK }) else {
+  private func perform(_ exchange: Exchange, _ isCancelled: () -> Bool) -> Outcome {
+    guard curl.optionError == nil else {
       return .failed(
         failure(CURLE_FAILED_INIT, stop: .unavailable("this libcurl accepts no certificates from memory with OpenSSL")))
     }
     guard curl_multi_add_handle(multi, easy) == CURLM_OK else { return .failed(failure(CURLE_FAILED_INIT)) }
     defer { curl_multi_remove_handle(multi, easy) }
-    guard var code = drive() else { return .failed(failure(CURLE_ABORTED_BY_CALLBACK, stop: .cancelled)) }
-    if code == CURLE_OK, case .diagnosis = exchange.form { code = awaitRefusal() }
-    if transfer.stream.wasMissed { return .needsStream(hasBeenSent: transfer.isReady) }
+    guard var code = drive(isCancelled) else { return .failed(failure(CURLE_ABORTED_BY_CALLBACK, stop: .cancelled)) }
+    if code == CURLE_OK, case .diagnosis = exchange.form { code = awaitRefusal(isCancelled) }
+    if transfer.stream.wasMissed { return .needsStream(hasBeenSent: curl.response.wasConnected) }
+    let (body, fields) = (curl.response.body, curl.response.headers)
+    if curl.response.isTooLarge { transfer.stop = .tooLarge }
     // A gRPC server that refuses a call before it has read all of it answers, and then resets the stream (RFC 9113,
     // 8.1).
-    let isReset = code == CURLE_HTTP2_STREAM && transfer.stop == nil && transfer.fields["grpc-status"] != nil
+    let isReset = code == CURLE_HTTP2_STREAM && transfer.stop == nil && fields["grpc-status"] != nil
     guard code == CURLE_OK || isReset else { return .failed(failure(code, stop: transfer.stop)) }
-    return .answered(
-      Answer(
-        status: quorate_curl_long(easy, CURLINFO_RESPONSE_CODE), body: transfer.body, fields: transfer.fields,
-        certificates: certificates()))
+    return .answered(Answer(status: curl.status, body: body, fields: fields, certificates: certificates()))
   }
 
   /// Lets libcurl work until the exchange has ended; nil: it was cancelled.
-  private func drive() -> CURLcode? {
+  private func drive(_ isCancelled: () -> Bool) -> CURLcode? {
     while true {
       var running: Int32 = 0
       guard curl_multi_perform(multi, &running) == CURLM_OK else { return CURLE_FAILED_INIT }
       if running == 0 { break }
-      if transfer.isCancelled() { return nil }
+      if isCancelled() { return nil }
       curl_multi_poll(multi, nil, 0, 1000, nil)
     }
     var left: Int32 = 0
@@ -133,10 +104,10 @@ final class CurlSession {
   }
 
   /// Waits a moment for what a member says after the handshake: in TLS 1.3 it refuses a client certificate only then.
-  private func awaitRefusal() -> CURLcode {
+  private func awaitRefusal(_ isCancelled: () -> Bool) -> CURLcode {
     var byte: CChar = 0
     var count = 0
-    for _ in 0..<10 where !transfer.isCancelled() {
+    for _ in 0..<10 where !isCancelled() {
       let code = curl_easy_recv(easy, &byte, 1, &count)
       guard code == CURLE_AGAIN else { return code }
       var wish = pollfd(fd: quorate_curl_active_socket(easy), events: Int16(POLLIN), revents: 0)
@@ -146,151 +117,76 @@ final class CurlSession {
   }
 
   private func failure(_ code: CURLcode, stop: Failure.Stop? = nil) -> Failure {
-    let own = String(cString: errorText)
-    let text = transfer.alert ?? (own.isEmpty ? String(cString: curl_easy_strerror(code)) : own)
-    return Failure(
-      code: code.rawValue, text: text, verification: quorate_curl_long(easy, CURLINFO_SSL_VERIFYRESULT),
-      hasBeenSent: transfer.isReady, wasSilent: transfer.stream.isInUse && transfer.fieldBytes == 0, stop: stop)
+    Failure(
+      code: code.rawValue, text: transfer.alert ?? curl.message(for: code),
+      verification: quorate_curl_long(easy, CURLINFO_SSL_VERIFYRESULT), hasBeenSent: curl.response.wasConnected,
+      wasSilent: transfer.stream.isInUse && curl.response.headerBytes == 0, stop: stop)
   }
 
   /// The settings for every exchange.
-  private func configure() -> [CURLcode] {
+  private func configure() {
+    // No proxy from the operator's environment may come between a stream and its member.
+    curl.set(CURLOPT_PROXY, "")
+    curl.set(CURLOPT_NOPROXY, "*")
+    // A resumed session presents no certificate, and we want the current one.
+    curl.set(CURLOPT_SSL_SESSIONID_CACHE, 0)
+    curl.trustOnly()
     let context = Unmanaged.passUnretained(self).toOpaque()
-    return [
-      quorate_curl_set_pointer(easy, CURLOPT_ERRORBUFFER, errorText),
-      quorate_curl_set_long(easy, CURLOPT_NOSIGNAL, 1),
-      // No proxy or other setting from the operator's environment comes between a stream and its member.
-      quorate_curl_set_text(easy, CURLOPT_PROXY, ""),
-      quorate_curl_set_text(easy, CURLOPT_NOPROXY, "*"),
-      quorate_curl_set_long(easy, CURLOPT_SSLVERSION, Int(CURL_SSLVERSION_TLSv1_2)),
-      quorate_curl_set_long(easy, CURLOPT_SSL_VERIFYPEER, 1),
-      quorate_curl_set_long(easy, CURLOPT_SSL_VERIFYHOST, 2),
-      // A resumed session shows no certificate, and the newest one is wanted.
-      quorate_curl_set_long(easy, CURLOPT_SSL_SESSIONID_CACHE, 0),
-      // The member's CA and no other: the system's are libcurl's default.
-      quorate_curl_set_text(easy, CURLOPT_CAINFO, QUORATE_CURL_NO_CA),
-      quorate_curl_set_text(easy, CURLOPT_CAPATH, QUORATE_CURL_NO_CA),
-      quorate_curl_set_long(easy, CURLOPT_SSL_OPTIONS, 0),
-      // A key with a passphrase is refused instead of asking for it on the terminal.
-      quorate_curl_set_text(easy, CURLOPT_KEYPASSWD, ""),
-      quorate_curl_on_body(
-        easy, { data, size, count, context in CurlSession.at(context)?.take(data, size * count) ?? 0 }, context),
-      quorate_curl_on_header(
-        easy, { data, size, count, context in CurlSession.at(context)?.takeField(data, size * count) ?? 0 }, context),
-      quorate_curl_on_open(
-        easy, { context, _, address in CurlSession.at(context)?.transfer.stream.open(for: address) ?? -1 }, context),
-      quorate_curl_on_socket(easy, { _, _, _ in StreamHandover.answerToConnect }, context),
-      quorate_curl_on_tls(
-        easy,
-        { _, _, context in
-          CurlSession.at(context)?.transfer.stream.begin() == true ? CURLE_OK : CURLE_ABORTED_BY_CALLBACK
-        }, context),
-      quorate_curl_on_account(
-        easy,
-        { _, kind, data, count, context in
-          if kind == CURLINFO_TEXT { CurlSession.at(context)?.takeAccount(data, count) }
-          return 0
-        }, context),
-      quorate_curl_on_ready(
-        easy,
-        { context, _, _, _, _ in
-          CurlSession.at(context)?.transfer.isReady = true
-          return CURL_PREREQFUNC_OK
-        }, context),
-    ]
+    let onOpen: quorate_curl_open = { context, _, address in
+      CurlSession.at(context)?.transfer.stream.open(for: address) ?? -1
+    }
+    let onTLS: curl_ssl_ctx_callback = { _, _, context in
+      CurlSession.at(context)?.transfer.stream.begin() == true ? CURLE_OK : CURLE_ABORTED_BY_CALLBACK
+    }
+    let onLog: curl_debug_callback = { _, kind, data, count, context in
+      if kind == CURLINFO_TEXT { CurlSession.at(context)?.takeLog(data, count) }
+      return 0
+    }
+    curl.check(quorate_curl_on_open(easy, onOpen, context))
+    curl.check(quorate_curl_on_socket(easy, { _, _, _ in StreamHandover.answerToConnect }, context))
+    curl.check(quorate_curl_on_tls(easy, onTLS, context))
+    curl.check(quorate_curl_on_log(easy, onLog, context))
   }
 
   /// The settings for one exchange.
-  private func configure(_ exchange: Exchange, lists: inout [UnsafeMutablePointer<curl_slist>?]) -> [CURLcode] {
-    var codes = [
-      quorate_curl_set_text(easy, CURLOPT_URL, endpoint.url() + exchange.path),
-      quorate_curl_set_long(easy, CURLOPT_TIMEOUT_MS, exchange.timeoutMilliseconds),
-      quorate_curl_set_long(easy, CURLOPT_HTTP_VERSION, Int(CURL_HTTP_VERSION_1_1)),
-    ]
-    var fields = ["Content-Type: application/json"]
+  private func configure(_ exchange: Exchange) {
+    curl.set(CURLOPT_TIMEOUT_MS, exchange.timeoutMilliseconds)
+    curl.set(CURLOPT_HTTP_VERSION, Int(exchange.form.isGRPC ? CURL_HTTP_VERSION_2TLS : CURL_HTTP_VERSION_1_1))
     switch exchange.form {
-    case .json: break
-    case .grpc:
-      fields = ["Content-Type: application/grpc", "TE: trailers"]
-      codes.append(quorate_curl_set_long(easy, CURLOPT_HTTP_VERSION, Int(CURL_HTTP_VERSION_2TLS)))
+    case .json:
+      curl.set(headers: ["Content-Type: application/json", "Accept:", "Expect:"])
+      curl.post(exchange.body)
+    case .grpc(let sink):
+      curl.set(headers: ["Content-Type: application/grpc", "TE: trailers", "Accept:", "Expect:"])
+      curl.post(exchange.body)
+      guard sink != nil else { return }
+      curl.set(CURLOPT_LOW_SPEED_LIMIT, 1)
+      curl.set(CURLOPT_LOW_SPEED_TIME, Exchange.silenceLimit)
     case .diagnosis:
       // The connection must outlive the handshake here; it is closed when the handle leaves the multi handle.
-      codes.append(quorate_curl_set_long(easy, CURLOPT_CONNECT_ONLY, 1))
-      codes.append(quorate_curl_set_long(easy, CURLOPT_FRESH_CONNECT, 1))
-      return codes
+      for option in [CURLOPT_CONNECT_ONLY, CURLOPT_FRESH_CONNECT] { curl.set(option, 1) }
     case .handshake(let verifying):
-      codes.append(quorate_curl_set_long(easy, CURLOPT_CONNECT_ONLY, 1))
-      codes.append(quorate_curl_set_long(easy, CURLOPT_CERTINFO, 1))
-      if !verifying {
-        codes.append(quorate_curl_set_long(easy, CURLOPT_SSL_VERIFYPEER, 0))
-        codes.append(quorate_curl_set_long(easy, CURLOPT_SSL_VERIFYHOST, 0))
+      for option in [CURLOPT_CONNECT_ONLY, CURLOPT_FRESH_CONNECT, CURLOPT_FORBID_REUSE, CURLOPT_CERTINFO] {
+        curl.set(option, 1)
       }
-      return codes + configureForOneConnection()
+      guard !verifying else { return }
+      for option in [CURLOPT_SSL_VERIFYPEER, CURLOPT_SSL_VERIFYHOST] { curl.set(option, 0) }
     }
-    if exchange.form.sink != nil {
-      codes.append(quorate_curl_set_long(easy, CURLOPT_LOW_SPEED_LIMIT, 1))
-      codes.append(quorate_curl_set_long(easy, CURLOPT_LOW_SPEED_TIME, Exchange.silenceLimit))
-    }
-    var list: UnsafeMutablePointer<curl_slist>?
-    for field in fields + ["Accept:", "Expect:"] { list = curl_slist_append(list, field) ?? list }
-    lists.append(list)
-    codes.append(quorate_curl_set_pointer(easy, CURLOPT_HTTPHEADER, list))
-    codes.append(quorate_curl_set_long(easy, CURLOPT_POST, 1))
-    codes.append(quorate_curl_set_long(easy, CURLOPT_POSTFIELDSIZE, exchange.body.count))
-    codes.append(
-      exchange.body.withUnsafeBytes { quorate_curl_set_pointer(easy, CURLOPT_COPYPOSTFIELDS, $0.baseAddress) })
-    return codes
   }
 
-  private func configureForOneConnection() -> [CURLcode] {
-    [
-      quorate_curl_set_long(easy, CURLOPT_FRESH_CONNECT, 1), quorate_curl_set_long(easy, CURLOPT_FORBID_REUSE, 1),
-    ]
-  }
+  private var easy: UnsafeMutableRawPointer { curl.easy }
 
   private static func at(_ context: UnsafeMutableRawPointer?) -> CurlSession? {
     context.map { Unmanaged<CurlSession>.fromOpaque($0).takeUnretainedValue() }
   }
 
-  private func take(_ data: UnsafeMutablePointer<CChar>?, _ count: Int) -> Int {
-    guard let data, count > 0 else { return count }
-    let bytes = UnsafeRawBufferPointer(start: data, count: count)
-    if let sink = transfer.sink, quorate_curl_long(easy, CURLINFO_RESPONSE_CODE) == 200 {
-      guard let why = sink.take(bytes, isCancelled: transfer.isCancelled) else { return count }
-      transfer.stop = transfer.isCancelled() ? .cancelled : .sink(why)
-      return 0
-    }
-    guard transfer.body.count + count <= transfer.limit else {
-      transfer.stop = .tooLarge
-      return 0
-    }
-    transfer.body.append(contentsOf: bytes)
-    return count
-  }
-
-  private func takeAccount(_ data: UnsafeMutablePointer<CChar>?, _ count: Int) {
+  private func takeLog(_ data: UnsafeMutablePointer<CChar>?, _ count: Int) {
     guard let data else { return }
     let line = String(decoding: UnsafeRawBufferPointer(start: data, count: count), as: UTF8.self)
     // `OpenSSL SSL_read: … sslv3 alert bad certificate …`; not `TLS alert, close notify`, which only reports one.
     if line.hasPrefix("OpenSSL SSL_"), line.contains(" alert ") {
       transfer.alert = String(line.prefix { !$0.isNewline })
     }
-  }
-
-  private func takeField(_ data: UnsafeMutablePointer<CChar>?, _ count: Int) -> Int {
-    guard let data, count > 0 else { return count }
-    transfer.fieldBytes += count
-    guard transfer.fieldBytes <= 64 << 10 else {
-      transfer.stop = .tooLarge
-      return 0
-    }
-    let line = String(decoding: UnsafeRawBufferPointer(start: data, count: count), as: UTF8.self)
-    guard let colon = line.firstIndex(of: ":") else { return count }
-    let name = line[..<colon].lowercased()
-    guard ["content-type", "grpc-status", "grpc-message"].contains(name) else { return count }
-    transfer.fields[name] = String(
-      line[line.index(after: colon)...].drop { $0 == " " }.prefix { !$0.isNewline })
-    return count
   }
 
   private func certificates() -> [[String]] {

@@ -10,17 +10,17 @@ extension EtcdClient {
   /// - Parameter explains: Whether a "permission denied" error should say which right is missing. That takes another
   ///   call.
   func ask<Value>(
-    _ question: EtcdQuestion<Value>, repeatable: Bool = true, timeoutSeconds: Double? = nil,
+    _ question: EtcdCall<Value>, repeatable: Bool = true, timeoutSeconds: Double? = nil,
     explains: Bool = true
   ) async throws(EtcdError) -> Value {
     var closed: (status: Int, error: EtcdError)?
     if !isGatewayClosed {
       let exchange = Exchange(
-        call: question.call, form: .json, path: question.path, body: question.json,
+        call: question.call, form: .json, path: question.path, body: question.request.json,
         timeoutMilliseconds: milliseconds(timeoutSeconds), limit: 16 << 20, isRepeatable: repeatable)
       switch try await gatewayAnswer(to: exchange) {
       case .success(let answer) where answer.status == 200:
-        do { return try question.readJSON(answer.body) } catch {
+        do { return try question.response.read(json: answer.body) } catch {
           throw notUnderstood(error, question.call, mayHaveHappened: !repeatable)
         }
       case .success(let answer):
@@ -30,10 +30,12 @@ extension EtcdClient {
       case .failure(let error): closed = (404, error)
       }
     }
-    let fields: ProtobufFields
     do {
-      fields = try await unary(
-        question.call, question.method, question.message, repeatable: repeatable, timeoutSeconds: timeoutSeconds)
+      let value = try await unary(
+        question.call, question.method, question.request, question.response, repeatable: repeatable,
+        timeoutSeconds: timeoutSeconds)
+      if let closed { closeGateway(closed.status) }
+      return value
     } catch {
       if let closed {
         if error.refusal != nil { closeGateway(closed.status) }
@@ -43,10 +45,6 @@ extension EtcdClient {
         if error.code == .notEtcd || isLost && closed.status != 400 { throw closed.error }
       }
       throw explains ? await explained(error) : error
-    }
-    if let closed { closeGateway(closed.status) }
-    do { return try question.readMessage(fields) } catch {
-      throw notUnderstood(error, question.call, mayHaveHappened: !repeatable)
     }
   }
 
@@ -70,16 +68,16 @@ extension EtcdClient {
   ///   - call: The call's name in etcdctl.
   ///   - method: gRPC's service in `etcdserverpb`, and its method: `Maintenance/Status`.
   ///   - message: The message, with the fields of etcd's `rpc.proto`.
-  func unary(
-    _ call: String, _ method: String, _ message: ProtobufMessage = ProtobufMessage(), repeatable: Bool = true,
+  func unary<Value>(
+    _ call: String, _ method: String, _ message: EtcdRequest, _ response: EtcdResponse<Value>, repeatable: Bool = true,
     timeoutSeconds: Double? = nil
-  ) async throws(EtcdError) -> ProtobufFields {
+  ) async throws(EtcdError) -> Value {
     let exchange = Exchange(
       call: call, form: .grpc(nil), path: Self.path(of: method), body: GRPCMessage.framed(message),
       timeoutMilliseconds: milliseconds(timeoutSeconds), limit: 16 << 20, isRepeatable: repeatable)
     let answer = try await carryOut(exchange)
     try checkStatus(of: answer, to: exchange)
-    do { return try GRPCMessage.fields(answer.body, of: "an answer to \(call)") } catch {
+    do { return try GRPCMessage.read(answer.body, as: response) } catch {
       throw notUnderstood(error, call, mayHaveHappened: !repeatable)
     }
   }

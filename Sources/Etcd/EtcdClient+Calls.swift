@@ -12,20 +12,15 @@ extension EtcdClient: EtcdAccess {
   ///   everything that came before.
   public func memberList(linearizable: Bool = false) async throws(EtcdError) -> EtcdMemberList {
     if linearizable { try await health() }
-    // MemberListRequest { bool linearizable = 1 }
+    let request = EtcdRequest().with(1, "linearizable", linearizable)
     return try await ask(
-      EtcdQuestion(
-        call: "member list", path: "/v3/cluster/member/list", json: MemberListRequest(linearizable: linearizable).json,
-        method: "Cluster/MemberList", message: ProtobufMessage().with(1, linearizable),
-        readJSON: EtcdGateway.memberList, readMessage: EtcdMessages.memberList))
+      EtcdCall("member list", "/v3/cluster/member/list", "Cluster/MemberList", request, EtcdResponses.memberList))
   }
 
   /// The member's status as it reports it (`/v3/maintenance/status`).
   public func status() async throws(EtcdError) -> EtcdMemberStatus {
     try await ask(
-      EtcdQuestion(
-        call: "endpoint status", path: "/v3/maintenance/status", method: "Maintenance/Status",
-        readJSON: EtcdGateway.status, readMessage: EtcdMessages.status))
+      EtcdCall("endpoint status", "/v3/maintenance/status", "Maintenance/Status", .init(), EtcdResponses.status))
   }
 
   /// Whether the member serves a read that needs a quorum: a range over the key `health`, which does not have to
@@ -53,34 +48,29 @@ extension EtcdClient: EtcdAccess {
 
   /// The active alarms (`/v3/maintenance/alarm`).
   public func alarms() async throws(EtcdError) -> [EtcdAlarm] {
-    // AlarmRequest { AlarmAction action = 1 }, GET = 0
+    // The default action is GET.
     try await ask(
-      EtcdQuestion(
-        call: "alarm list", path: "/v3/maintenance/alarm", json: AlarmRequest(action: "GET").json,
-        method: "Maintenance/Alarm", readJSON: EtcdGateway.alarms, readMessage: EtcdMessages.alarms))
+      EtcdCall("alarm list", "/v3/maintenance/alarm", "Maintenance/Alarm", .init(), EtcdResponses.alarms))
   }
 
   /// Clears an alarm. etcd raises it again if the cause is still there.
   public func disarm(_ alarm: EtcdAlarm) async throws(EtcdError) {
-    let member = alarm.memberID.map { String($0.value) }
-    // AlarmRequest { AlarmAction action = 1; uint64 memberID = 2; AlarmType alarm = 3 }, DEACTIVATE = 2
+    let number: UInt64 =
+      switch alarm.kind {
+      case .noSpace: 1
+      case .corrupt: 2
+      case .other(let name): UInt64(name) ?? 0
+      }
+    let request = EtcdRequest().with(1, "action", case: (2, "DEACTIVATE"))
+      .with(2, "memberID", alarm.memberID?.value ?? 0).with(3, "alarm", case: (number, alarm.kind.rawValue))
     try await ask(
-      EtcdQuestion(
-        "alarm disarm", path: "/v3/maintenance/alarm",
-        json: AlarmRequest(action: "DEACTIVATE", memberID: member, alarm: alarm.kind.rawValue).json,
-        method: "Maintenance/Alarm",
-        message: ProtobufMessage().with(1, 2).with(2, alarm.memberID?.value ?? 0).with(
-          3, EtcdMessages.number(of: alarm.kind))))
+      EtcdCall("alarm disarm", "/v3/maintenance/alarm", "Maintenance/Alarm", request, EtcdResponses.ignored))
   }
 
   /// Makes another member the leader (`/v3/maintenance/transfer-leadership`). Only the current leader can do this.
   public func moveLeader(to member: EtcdID) async throws(EtcdError) {
-    // MoveLeaderRequest { uint64 targetID = 1 }
-    try await change(
-      EtcdQuestion(
-        "move-leader", path: "/v3/maintenance/transfer-leadership",
-        json: MoveLeaderRequest(targetID: String(member.value)).json, method: "Maintenance/MoveLeader",
-        message: ProtobufMessage().with(1, member.value)))
+    let request = EtcdRequest().with(1, "targetID", member.value)
+    try await change("move-leader", "/v3/maintenance/transfer-leadership", "Maintenance/MoveLeader", request)
   }
 
   /// Adds a member (`/v3/cluster/member/add`). A learner has no vote.
@@ -89,61 +79,40 @@ extension EtcdClient: EtcdAccess {
   public func addMember(
     peerURLs: [String], asLearner: Bool
   ) async throws(EtcdError) -> (EtcdMember, EtcdMemberList) {
-    // MemberAddRequest { repeated string peerURLs = 1; bool isLearner = 2 }
-    try await change(
-      EtcdQuestion(
-        call: "member add", path: "/v3/cluster/member/add",
-        json: MemberAddRequest(peerURLs: peerURLs, isLearner: asLearner).json, method: "Cluster/MemberAdd",
-        message: ProtobufMessage().with(1, peerURLs).with(2, asLearner),
-        readJSON: { body throws(EtcdFormatError) in
-          let (member, list) = try EtcdGateway.addedMember(body)
-          return (member, list)
-        }, readMessage: EtcdMessages.addedMember))
+    let request = EtcdRequest().with(1, "peerURLs", peerURLs).with(2, "isLearner", asLearner)
+    return try await ask(
+      EtcdCall("member add", "/v3/cluster/member/add", "Cluster/MemberAdd", request, EtcdResponses.addedMember),
+      repeatable: false, timeoutSeconds: max(timeoutSeconds, 10))
   }
 
   /// Gives a learner a vote (`/v3/cluster/member/promote`). etcd refuses until the learner has caught up.
   public func promote(_ member: EtcdID) async throws(EtcdError) {
-    // MemberPromoteRequest { uint64 ID = 1 }
-    try await change(
-      EtcdQuestion(
-        "member promote", path: "/v3/cluster/member/promote", json: MemberRequest(id: member).json,
-        method: "Cluster/MemberPromote", message: ProtobufMessage().with(1, member.value)))
+    let request = EtcdRequest().with(1, "ID", member.value)
+    try await change("member promote", "/v3/cluster/member/promote", "Cluster/MemberPromote", request)
   }
 
   /// Removes a member (`/v3/cluster/member/remove`).
   public func remove(_ member: EtcdID) async throws(EtcdError) {
-    // MemberRemoveRequest { uint64 ID = 1 }
-    try await change(
-      EtcdQuestion(
-        "member remove", path: "/v3/cluster/member/remove", json: MemberRequest(id: member).json,
-        method: "Cluster/MemberRemove", message: ProtobufMessage().with(1, member.value)))
+    let request = EtcdRequest().with(1, "ID", member.value)
+    try await change("member remove", "/v3/cluster/member/remove", "Cluster/MemberRemove", request)
   }
 
   /// Changes the URLs at which the other members reach one (`/v3/cluster/member/update`).
   public func updateMember(_ member: EtcdID, peerURLs: [String]) async throws(EtcdError) {
-    // MemberUpdateRequest { uint64 ID = 1; repeated string peerURLs = 2 }
-    try await change(
-      EtcdQuestion(
-        "member update", path: "/v3/cluster/member/update",
-        json: MemberUpdateRequest(id: member, peerURLs: peerURLs).json,
-        method: "Cluster/MemberUpdate", message: ProtobufMessage().with(1, member.value).with(2, peerURLs)))
+    let request = EtcdRequest().with(1, "ID", member.value).with(2, "peerURLs", peerURLs)
+    try await change("member update", "/v3/cluster/member/update", "Cluster/MemberUpdate", request)
   }
 
   /// Frees unused space in the member's database file (`/v3/maintenance/defragment`). Takes up to ten minutes, during
   /// which the member serves nothing.
   public func defragment() async throws(EtcdError) {
-    try await change(
-      EtcdQuestion("defrag", path: "/v3/maintenance/defragment", method: "Maintenance/Defragment"), atLeast: 600)
+    try await change("defrag", "/v3/maintenance/defragment", "Maintenance/Defragment", EtcdRequest(), atLeast: 600)
   }
 
   /// Drops all history before a revision (`/v3/kv/compaction`). Returns once the space is free.
   public func compact(revision: Int64) async throws(EtcdError) {
-    // CompactionRequest { int64 revision = 1; bool physical = 2 }
-    try await change(
-      EtcdQuestion(
-        "compaction", path: "/v3/kv/compaction",
-        json: CompactionRequest(revision: String(revision), physical: true).json, method: "KV/Compact",
-        message: ProtobufMessage().with(1, signed: revision).with(2, true)), atLeast: 300)
+    let request = EtcdRequest().with(1, "revision", signed: revision).with(2, "physical", true)
+    try await change("compaction", "/v3/kv/compaction", "KV/Compact", request, atLeast: 300)
   }
 
   /// Checks whether the cluster can be downgraded to a version, allows it, or cancels it. Uses gRPC, because the
@@ -151,26 +120,25 @@ extension EtcdClient: EtcdAccess {
   ///
   /// - Returns: The cluster's current version, as etcd writes it.
   public func downgrade(_ action: EtcdDowngradeAction, to version: Version) async throws(EtcdError) -> String {
-    // DowngradeRequest { DowngradeAction action = 1; string version = 2 }: VALIDATE = 0, ENABLE = 1, CANCEL = 2
     let number: UInt64 =
       switch action {
       case .validate: 0
       case .enable: 1
       case .cancel: 2
       }
+    let request = EtcdRequest().with(1, "action", number).with(2, "version", action == .cancel ? "" : version.minorText)
     do {
-      let answer = try await unary(
-        "downgrade \(action.rawValue)", "Maintenance/Downgrade",
-        ProtobufMessage().with(1, number).with(2, action == .cancel ? "" : version.minorText),
+      return try await unary(
+        "downgrade \(action.rawValue)", "Maintenance/Downgrade", request, EtcdResponses.downgrade,
         repeatable: action == .validate, timeoutSeconds: max(timeoutSeconds, 10))
-      return answer.text(2)
     } catch { throw await explained(error) }
   }
 
   /// Sends a change, once only, and waits as long as etcd itself may take.
-  private func change<Value>(
-    _ question: EtcdQuestion<Value>, atLeast seconds: Double = 10
-  ) async throws(EtcdError) -> Value {
+  private func change(
+    _ call: String, _ path: String, _ method: String, _ request: EtcdRequest, atLeast seconds: Double = 10
+  ) async throws(EtcdError) {
+    let question = EtcdCall(call, path, method, request, EtcdResponses.ignored)
     try await ask(question, repeatable: false, timeoutSeconds: max(timeoutSeconds, seconds))
   }
 }

@@ -8,15 +8,10 @@ extension EtcdClient {
   /// - Parameter revision: The last revision to include; 0: the newest. Hashes can be compared at the same revision
   ///   only, so ask all members for the lowest of their revisions.
   public func hashKV(revision: Int64 = 0) async throws(EtcdError) -> EtcdHash {
-    let call = "endpoint hashkv"
-    let answer: ProtobufFields
     do {
-      // HashKVRequest { int64 revision = 1 }
-      answer = try await unary(
-        call, "Maintenance/HashKV", ProtobufMessage().with(1, signed: revision),
-        timeoutSeconds: max(timeoutSeconds, 120)
-      )
+      return try await unary(
+        "endpoint hashkv", "Maintenance/HashKV", EtcdRequest().with(1, "revision", signed: revision),
+        EtcdResponses.hash(asked: revision), timeoutSeconds: max(timeoutSeconds, 120))
     } catch { throw await explained(error) }
-    do { return try EtcdMessages.hashKV(answer, asked: revision) } catch { throw notUnderstood(error, call) }
   }
 }

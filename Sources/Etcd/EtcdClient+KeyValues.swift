@@ -1,4 +1,3 @@
-internal import FoundationEssentials
 public import QuorateEtcdAPI
 
 extension EtcdClient {
@@ -7,14 +6,9 @@ extension EtcdClient {
   /// - Returns: The revision of this write.
   @discardableResult
   public func put(_ value: [UInt8], at key: [UInt8]) async throws(EtcdError) -> Int64 {
-    // PutRequest { bytes key = 1; bytes value = 2 }
-    try await ask(
-      EtcdQuestion(
-        call: "put", path: "/v3/kv/put", json: PutRequest(key: Data(key), value: Data(value)).json, method: "KV/Put",
-        message: ProtobufMessage().with(1, key).with(2, value),
-        readJSON: { body throws(EtcdFormatError) in try EtcdGateway.header(body)?.revision ?? 0 },
-        readMessage: { answer throws(EtcdFormatError) in try EtcdMessages.header(answer, of: "an answer").revision }),
-      repeatable: false)
+    let request = EtcdRequest().with(1, "key", bytes: key).with(2, "value", bytes: value)
+    return try await ask(
+      EtcdCall("put", "/v3/kv/put", "KV/Put", request, EtcdResponses.revision), repeatable: false)
   }
 
   /// Reads a value.
@@ -53,16 +47,11 @@ extension EtcdClient {
 
   static func range(
     key: [UInt8], end: [UInt8]? = nil, limit: Int64 = 0, revision: Int64 = 0, serializable: Bool = false, call: String
-  ) -> EtcdQuestion<EtcdRange> {
-    let request = RangeRequest(
-      key: Data(key), rangeEnd: end.map { Data($0) }, limit: limit > 0 ? String(limit) : nil,
-      revision: revision > 0 ? String(revision) : nil, serializable: serializable ? true : nil)
-    // RangeRequest { bytes key = 1; bytes range_end = 2; int64 limit = 3; int64 revision = 4; bool serializable = 7 }
-    let message = ProtobufMessage().with(1, key).with(2, end ?? []).with(3, signed: max(0, limit))
-    return EtcdQuestion(
-      call: call, path: "/v3/kv/range", json: request.json, method: "KV/Range",
-      message: message.with(4, signed: max(0, revision)).with(7, serializable),
-      readJSON: EtcdGateway.range, readMessage: EtcdMessages.range)
+  ) -> EtcdCall<EtcdRange> {
+    let request = EtcdRequest().with(1, "key", bytes: key).with(2, "range_end", bytes: end ?? [])
+      .with(3, "limit", signed: max(0, limit)).with(4, "revision", signed: max(0, revision))
+      .with(7, "serializable", serializable)
+    return EtcdCall(call, "/v3/kv/range", "KV/Range", request, EtcdResponses.range)
   }
 
   /// Deletes keys (`/v3/kv/deleterange`).
@@ -71,10 +60,8 @@ extension EtcdClient {
   ///   - key: The first key.
   ///   - end: The key to stop before; nil: only `key` is deleted.
   public func delete(_ key: [UInt8], end: [UInt8]? = nil) async throws(EtcdError) {
-    // DeleteRangeRequest { bytes key = 1; bytes range_end = 2 }
+    let request = EtcdRequest().with(1, "key", bytes: key).with(2, "range_end", bytes: end ?? [])
     try await ask(
-      EtcdQuestion(
-        "del", path: "/v3/kv/deleterange", json: DeleteRequest(key: Data(key), rangeEnd: end.map { Data($0) }).json,
-        method: "KV/DeleteRange", message: ProtobufMessage().with(1, key).with(2, end ?? [])), repeatable: false)
+      EtcdCall("del", "/v3/kv/deleterange", "KV/DeleteRange", request, EtcdResponses.ignored), repeatable: false)
   }
 }

@@ -1,4 +1,4 @@
-internal import COpenSSL
+internal import QuoratePKI
 public import QuorateEtcdAPI
 
 /// What etcd's own authentication allows this client to do.
@@ -7,8 +7,7 @@ extension EtcdClient {
   /// the user (etcd `auth/store.go`, `CheckPassword`).
   public func isAuthenticationEnabled() async throws(EtcdError) -> Bool {
     do {
-      // AuthenticateRequest { string name = 1; string password = 2 }
-      _ = try await unary("auth status", "Auth/Authenticate")
+      try await unary("auth status", "Auth/Authenticate", EtcdRequest(), EtcdResponses.ignored)
       return true
     } catch {
       guard let refusal = error.refusal, !refusal.isPassing else { throw error }
@@ -18,14 +17,13 @@ extension EtcdClient {
 
   /// Which right this client lacks to manage the cluster; nil if none, or if that cannot be found out.
   func denial() async -> EtcdDenial? {
-    guard let user = CertificateSubject.commonName(of: credentials.certificate), !user.isEmpty else {
+    guard let user = credentials.parsedCertificate?.commonName, !user.isEmpty else {
       return EtcdDenial(.name, user: "")
     }
     do {
       // Even a user without any rights may ask about itself (etcd `apply_auth.go`, `UserGet`).
-      // AuthUserGetRequest { string name = 1 }, AuthUserGetResponse { header; repeated string roles = 2 }
-      let answer = try await unary("user get", "Auth/UserGet", ProtobufMessage().with(1, user))
-      return answer.texts(2).contains("root") ? nil : EtcdDenial(.role, user: user)
+      let roles = try await unary("user get", "Auth/UserGet", EtcdRequest().with(1, "name", user), EtcdResponses.roles)
+      return roles.contains("root") ? nil : EtcdDenial(.role, user: user)
     } catch {
       return error.refusal?.message.contains("user name not found") == true ? EtcdDenial(.user, user: user) : nil
     }
@@ -50,19 +48,7 @@ extension EtcdRefusal {
   }
 }
 
-/// The subject of a certificate.
-enum CertificateSubject {
-  /// The CN of the first certificate in a PEM text; nil if it has none or is not a certificate.
-  static func commonName(of pem: [UInt8]) -> String? {
-    CertificateTime.withFirst(of: pem) { certificate in
-      guard let subject = X509_get_subject_name(certificate) else { return nil }
-      // RFC 5280 allows 64 characters.
-      var text = [UInt8](repeating: 0, count: 257)
-      let count = text.withUnsafeMutableBytes { bytes in
-        X509_NAME_get_text_by_NID(
-          subject, NID_commonName, bytes.baseAddress?.assumingMemoryBound(to: CChar.self), Int32(bytes.count))
-      }
-      return count < 0 ? nil : String(decoding: text.prefix(Int(count)), as: UTF8.self)
-    }
-  }
+extension EtcdCredentials {
+  /// The client's certificate; nil if it cannot be parsed.
+  var parsedCertificate: ParsedCertificate? { try? OpenSSLToolkit().parse(certificate: certificate) }
 }

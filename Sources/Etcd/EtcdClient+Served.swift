@@ -1,4 +1,3 @@
-internal import FoundationEssentials
 public import QuorateEtcdAPI
 
 extension EtcdClient {
@@ -23,7 +22,7 @@ extension EtcdClient {
   private static func der(_ fields: [String]) -> [UInt8]? {
     guard let pem = fields.firstField("Cert") else { return nil }
     let text = pem.split(whereSeparator: \.isNewline).filter { !$0.hasPrefix("-----") }.joined()
-    return Data(base64Encoded: text).map { Array($0) }
+    return Base64.decode(text.utf8)
   }
 }
 

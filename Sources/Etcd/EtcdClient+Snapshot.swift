@@ -20,7 +20,7 @@ extension EtcdClient {
     let sink = SnapshotSink(descriptor: descriptor, reader: reader, progress: progress)
     let exchange = Exchange(
       call: "snapshot save", form: .grpc(sink), path: Self.path(of: "Maintenance/Snapshot"),
-      body: GRPCMessage.framed(ProtobufMessage()), timeoutMilliseconds: 0, limit: 1 << 20, isRepeatable: false)
+      body: GRPCMessage.framed(EtcdRequest()), timeoutMilliseconds: 0, limit: 1 << 20, isRepeatable: false)
     do { try checkStatus(of: try await carryOut(exchange), to: exchange) } catch {
       var error = error
       error.mayHaveHappened = false

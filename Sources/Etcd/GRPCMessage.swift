@@ -7,9 +7,9 @@ enum GRPCMessage {
   static let prefixLength = 5
 
   /// A message as the body of a request.
-  static func framed(_ message: ProtobufMessage) -> [UInt8] {
-    let count = UInt32(message.bytes.count)
-    return [0] + [24, 16, 8, 0].map { UInt8(truncatingIfNeeded: count >> UInt32($0)) } + message.bytes
+  static func framed(_ message: EtcdRequest) -> [UInt8] {
+    let count = UInt32(message.protobuf.count)
+    return [0] + [24, 16, 8, 0].map { UInt8(truncatingIfNeeded: count >> UInt32($0)) } + message.protobuf
   }
 
   /// The length of the message after this prefix; nil if it is compressed, which this client never offers.
@@ -19,12 +19,10 @@ enum GRPCMessage {
   }
 
   /// Reads a body that contains exactly one message.
-  static func fields(_ body: [UInt8], of what: String) throws(EtcdFormatError) -> ProtobufFields {
+  static func read<Value>(_ body: [UInt8], as response: EtcdResponse<Value>) throws(EtcdFormatError) -> Value {
+    let what = response.what
     guard let length = length(body.prefix(prefixLength)) else { throw EtcdFormatError(what, "it has no gRPC message") }
     guard body.count == prefixLength + length else { throw EtcdFormatError(what, "its gRPC message is cut off") }
-    guard let fields = ProtobufFields(body[prefixLength...]) else {
-      throw EtcdFormatError(what, "it is not a protobuf message")
-    }
-    return fields
+    return try response.read(protobuf: body[prefixLength...])
   }
 }

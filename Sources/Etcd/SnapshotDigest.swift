@@ -1,4 +1,4 @@
-internal import COpenSSL
+internal import QuoratePKI
 public import QuorateEtcdAPI
 
 /// Computes the checksum of a snapshot as its bytes arrive, and compares it with the one at its end.
@@ -8,7 +8,7 @@ public import QuorateEtcdAPI
 public struct SnapshotDigest {
   private static let digestSize = 32
 
-  private var digest = Digest()
+  private let digest = SHA256Digest()
   /// The last bytes received. They may be the checksum, so they are not in ``digest`` yet.
   private var tail: [UInt8] = []
   /// The bytes received.
@@ -39,24 +39,5 @@ public struct SnapshotDigest {
       return .failure(SnapshotFault(why: "the checksum at the end of the snapshot does not match its content"))
     }
     return .success(EtcdSnapshot(bytes: count, sha256: Hexadecimal.text(of: sum)))
-  }
-}
-
-/// A running SHA-256.
-private final class Digest {
-  private let context: OpaquePointer?
-
-  init() {
-    context = EVP_MD_CTX_new()
-    if EVP_DigestInit_ex(context, EVP_sha256(), nil) != 1 { EVP_MD_CTX_reset(context) }
-  }
-
-  deinit { EVP_MD_CTX_free(context) }
-
-  func add(_ bytes: UnsafeRawBufferPointer) { EVP_DigestUpdate(context, bytes.baseAddress, bytes.count) }
-
-  func finish() -> [UInt8]? {
-    var sum = [UInt8](repeating: 0, count: 32)
-    return EVP_DigestFinal_ex(context, &sum, nil) == 1 ? sum : nil
   }
 }

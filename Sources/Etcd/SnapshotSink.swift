@@ -14,8 +14,7 @@ final class SnapshotSink: BodySink {
   private static let writeBackSize: Int64 = 8 << 20
   private static let notASnapshot = "the member sent something other than a snapshot"
 
-  private let descriptor: Int32
-  private let isRegularFile: Bool
+  private let output: DescriptorIO
   private let reader: SnapshotReader?
   private let progress: (@Sendable (Int64, Int64) -> Void)?
   private let state = Mutex(State())
@@ -37,11 +36,9 @@ final class SnapshotSink: BodySink {
   ///   - reader: Inspects the bytes as they pass.
   ///   - progress: Called after each piece with the bytes written and the bytes left.
   init(descriptor: Int32, reader: SnapshotReader? = nil, progress: (@Sendable (Int64, Int64) -> Void)?) {
-    self.descriptor = descriptor
+    output = DescriptorIO(descriptor)
     self.reader = reader
     self.progress = progress
-    var status = stat()
-    isRegularFile = fstat(descriptor, &status) == 0 && status.st_mode & S_IFMT == S_IFREG
   }
 
   func take(_ bytes: UnsafeRawBufferPointer, isCancelled: @Sendable () -> Bool) -> String? {
@@ -72,40 +69,23 @@ final class SnapshotSink: BodySink {
   func finish() -> Result<EtcdSnapshot, SnapshotFault> { state.withLock { $0.digest.finish() } }
 
   private func takeMessage(_ state: inout State, _ isCancelled: @Sendable () -> Bool) -> String? {
-    // SnapshotResponse { header = 1; uint64 remaining_bytes = 2; bytes blob = 3 }
-    guard let fields = ProtobufFields(state.message[GRPCMessage.prefixLength...]),
-      let remaining = Int64(exactly: fields.number(2))
+    guard let chunk = try? EtcdResponses.snapshotChunk.read(protobuf: state.message[GRPCMessage.prefixLength...]),
+      let remaining = Int64(exactly: chunk.remaining)
     else { return Self.notASnapshot }
-    let piece = fields.bytes(3)
-    if let why = write(piece, isCancelled) { return why }
+    let piece = chunk.bytes
+    if let code = piece.withUnsafeBytes({ output.write(all: $0, until: isCancelled) }) {
+      return code == ECANCELED
+        ? "it was cancelled" : "the snapshot could not be written: \(String(cString: strerror(code)))"
+    }
     piece.withUnsafeBytes { state.digest.take($0) }
     if let reader { piece.withUnsafeBytes { reader.take($0) } }
-    if isRegularFile, state.digest.count - state.writtenBack >= Self.writeBackSize {
+    if output.isAlwaysReady, state.digest.count - state.writtenBack >= Self.writeBackSize {
       // Linux starts to write these pages and does not wait, so little is left for the sync at the end.
-      posix_fadvise(descriptor, off_t(state.writtenBack), 0, POSIX_FADV_DONTNEED)
+      posix_fadvise(output.descriptor, off_t(state.writtenBack), 0, POSIX_FADV_DONTNEED)
       state.writtenBack = state.digest.count
     }
     progress?(state.digest.count, remaining)
     return nil
   }
 
-  private func write(_ piece: ArraySlice<UInt8>, _ isCancelled: @Sendable () -> Bool) -> String? {
-    piece.withUnsafeBytes { bytes in
-      var rest = bytes[...]
-      while !rest.isEmpty {
-        if isCancelled() { return "it was cancelled" }
-        // Anything but a regular file may block. It gets only what fits, once poll says there is room.
-        var wish = pollfd(fd: descriptor, events: Int16(POLLOUT), revents: 0)
-        if !isRegularFile, poll(&wish, 1, 200) == 0 { continue }
-        let part = isRegularFile ? rest : rest.prefix(Int(PIPE_BUF))
-        let count = Glibc.write(descriptor, UnsafeRawBufferPointer(rebasing: part).baseAddress, part.count)
-        if count >= 0 {
-          rest = rest.dropFirst(count)
-        } else if errno != EINTR && errno != EAGAIN {
-          return "the snapshot could not be written: \(String(cString: strerror(errno)))"
-        }
-      }
-      return nil
-    }
-  }
 }

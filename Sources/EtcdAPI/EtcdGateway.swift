@@ -1,5 +1,3 @@
-internal import FoundationEssentials
-
 /// Reads the answers of a member's JSON gateway (etcd `rpc.proto` through grpc-gateway; etcd 3.4 to 3.7), no matter
 /// who asked: the survey on the host, or the client on the operator's machine.
 public enum EtcdGateway {
@@ -7,10 +5,7 @@ public enum EtcdGateway {
   ///
   /// - Throws: ``EtcdFormatError`` if the bytes are not such an answer.
   public static func memberList(_ body: [UInt8]) throws(EtcdFormatError) -> EtcdMemberList {
-    let answer = try decode(MembersBody.self, from: body, as: "a member list")
-    guard let header = answer.header?.value else { throw EtcdFormatError("a member list", "it names no member") }
-    guard !answer.members.isEmpty else { throw EtcdFormatError("a member list", "it has no members") }
-    return EtcdMemberList(header: header, members: answer.members)
+    try EtcdResponses.memberList.read(json: body)
   }
 
   /// Reads the answer of `/v3/cluster/member/add`: the new member, and the list with it.
@@ -19,27 +14,21 @@ public enum EtcdGateway {
   public static func addedMember(
     _ body: [UInt8]
   ) throws(EtcdFormatError) -> (member: EtcdMember, list: EtcdMemberList) {
-    let answer = try decode(MembersBody.self, from: body, as: "an added member")
-    guard let header = answer.header?.value, let added = answer.added else {
-      throw EtcdFormatError("an added member", "it names no member")
-    }
-    return (added, EtcdMemberList(header: header, members: answer.members))
+    try EtcdResponses.addedMember.read(json: body)
   }
 
   /// Reads the answer of `/v3/maintenance/status`.
   ///
   /// - Throws: ``EtcdFormatError`` if the bytes are not such an answer.
   public static func status(_ body: [UInt8]) throws(EtcdFormatError) -> EtcdMemberStatus {
-    let answer = try decode(StatusBody.self, from: body, as: "a status")
-    guard let status = answer.status else { throw EtcdFormatError("a status", "it names no member") }
-    return status
+    try EtcdResponses.status.read(json: body)
   }
 
   /// Reads the answer of `/v3/maintenance/alarm`. An answer without alarms may be an empty object.
   ///
   /// - Throws: ``EtcdFormatError`` if the bytes are not such an answer.
   public static func alarms(_ body: [UInt8]) throws(EtcdFormatError) -> [EtcdAlarm] {
-    try decode(AlarmsBody.self, from: body, as: "a list of alarms").alarms
+    try EtcdResponses.alarms.read(json: body)
   }
 
   /// Reads the answer of `/v3/maintenance/hash` or, since etcd 3.5, `/v3/maintenance/hashkv`. Below 3.5 both calls
@@ -50,84 +39,69 @@ public enum EtcdGateway {
   ///   - asked: The revision that was asked for; 0: the newest.
   /// - Throws: ``EtcdFormatError`` if the bytes are not such an answer.
   public static func hash(_ body: [UInt8], asked: Int64 = 0) throws(EtcdFormatError) -> EtcdHash {
-    let answer = try decode(HashBody.self, from: body, as: "a hash")
-    guard let header = answer.header?.value else { throw EtcdFormatError("a hash", "it names no member") }
-    let revision = answer.hashRevision != 0 ? answer.hashRevision : asked != 0 ? asked : header.revision
-    return EtcdHash(
-      memberID: header.memberID, hash: answer.hash, revision: revision, compactRevision: answer.compactRevision)
+    try EtcdResponses.hash(asked: asked).read(json: body)
   }
 
   /// Reads the header of any answer; nil if it has none.
   ///
   /// - Throws: ``EtcdFormatError`` if the bytes are not a JSON object.
   public static func header(_ body: [UInt8]) throws(EtcdFormatError) -> EtcdAnswerHeader? {
-    try decode(HeaderBody.self, from: body, as: "an answer").header?.value
+    try EtcdResponses.header.read(json: body)
   }
 
   /// Reads the answer of `/v3/kv/range`.
   ///
   /// - Throws: ``EtcdFormatError`` if the bytes are not such an answer.
   public static func range(_ body: [UInt8]) throws(EtcdFormatError) -> EtcdRange {
-    let answer = try decode(RangeBody.self, from: body, as: "a range")
-    guard let header = answer.header?.value else { throw EtcdFormatError("a range", "it names no member") }
-    return EtcdRange(header: header, pairs: answer.pairs, count: answer.count)
+    try EtcdResponses.range.read(json: body)
   }
 
   /// Reads the answer of `/v3/kv/txn`.
   ///
   /// - Throws: ``EtcdFormatError`` if the bytes are not such an answer.
   public static func transaction(_ body: [UInt8]) throws(EtcdFormatError) -> EtcdTransactionAnswer {
-    let what = "a transaction's answer"
-    let answer = try decode(TransactionBody.self, from: body, as: what)
-    guard let header = answer.header?.value else { throw EtcdFormatError(what, "it names no member") }
-    return EtcdTransactionAnswer(header: header, succeeded: answer.succeeded, pairs: answer.pairs)
+    try EtcdResponses.transaction.read(json: body)
   }
 
   /// Reads the body of an answer whose HTTP status is not 200: etcd's refusal, in its own words. Nil if the body is
   /// something else.
   public static func refusal(_ body: [UInt8]) -> EtcdRefusal? {
-    guard let answer = try? decode(RefusalBody.self, from: body, as: "a refusal") else { return nil }
-    return answer.message.isEmpty ? nil : EtcdRefusal(code: answer.code, message: answer.message)
+    try? EtcdResponse<EtcdRefusal?>("a refusal") { fields in
+      guard let message = try [fields.text(0, "message"), fields.text(0, "error")].first(where: { !$0.isEmpty })
+      else { return nil }
+      return EtcdRefusal(code: Int(try fields.signed(0, "code")), message: message)
+    }.read(json: body)
   }
 
   /// Reads the body of `/health`: `{"health":"true"}` in etcd 3.4, with a `reason` from 3.5 on.
   ///
   /// - Throws: ``EtcdFormatError`` if the bytes are not such an answer.
   public static func health(_ body: [UInt8]) throws(EtcdFormatError) -> MemberHealth {
-    let answer = try decode(HealthBody.self, from: body, as: "a health answer")
-    if answer.isHealthy { return .healthy }
-    return .unhealthy(answer.reason.isEmpty ? "etcd reports that it is not healthy" : "etcd says: \(answer.reason)")
+    try EtcdResponse<MemberHealth>("a health answer") { fields in
+      guard try fields.has("health") else { throw MalformedMessage("", "has no field `health`") }
+      if try fields.truth(0, "health") { return .healthy }
+      let reason = try fields.text(0, "reason")
+      return .unhealthy(reason.isEmpty ? "etcd reports that it is not healthy" : "etcd says: \(reason)")
+    }.read(json: body)
   }
 
   /// Reads the body of `/version`: the server's version, and the cluster's.
   ///
   /// - Throws: ``EtcdFormatError`` if the bytes are not such an answer.
   public static func version(_ body: [UInt8]) throws(EtcdFormatError) -> (server: String, cluster: String) {
-    let answer = try decode(VersionBody.self, from: body, as: "a version")
-    return (answer.server, answer.cluster)
+    try EtcdResponse<(server: String, cluster: String)>("a version") { fields in
+      let server = try fields.text(0, "etcdserver")
+      guard !server.isEmpty else { throw MalformedMessage("", "names no version") }
+      return (server, try fields.text(0, "etcdcluster"))
+    }.read(json: body)
   }
 
   /// A member's text, safe to print: a host must not be able to control the reader's terminal.
-  public static func printable(_ text: String) -> String { EtcdGatewayFields.printable(text) }
-
-  private static func decode<Body: Decodable>(
-    _ type: Body.Type, from body: [UInt8], as what: String
-  ) throws(EtcdFormatError) -> Body {
-    do {
-      return try JSONDecoder().decode(type, from: Data(body))
-    } catch DecodingError.dataCorrupted(let context) where !context.codingPath.isEmpty {
-      throw EtcdFormatError(what, "\(path(context.codingPath)) \(context.debugDescription)")
-    } catch DecodingError.typeMismatch(_, let context) where !context.codingPath.isEmpty {
-      throw EtcdFormatError(what, "\(path(context.codingPath)) is of another type")
-    } catch {
-      throw EtcdFormatError(what, "it is not a JSON object")
-    }
+  public static func printable(_ text: String) -> String {
+    guard text.unicodeScalars.contains(where: \.isUnprintable) else { return text }
+    return String(String.UnicodeScalarView(text.unicodeScalars.map { $0.isUnprintable ? "\u{FFFD}" : $0 }))
   }
 
-  private static func path(_ keys: [any CodingKey]) -> String {
-    keys.map { $0.intValue.map { "[\($0)]" } ?? $0.stringValue.filter { $0.isASCII }.prefix(40).description }
-      .joined(separator: ".")
-  }
 }
 
 /// Why the bytes are not an answer from etcd.

@@ -2,7 +2,7 @@ internal import FoundationEssentials
 
 /// Reads one JSON object in any of the forms that etcd's gateways have used over the years: 64-bit numbers as text or
 /// as numbers, and keys in either spelling (`cluster_id`, `clusterId`). A missing or null field is 0, false or empty.
-struct EtcdGatewayFields {
+struct EtcdGatewayFields: EtcdFields, Decodable {
   private let container: KeyedDecodingContainer<Key>
   private let keys: [String: Key]
 
@@ -17,7 +17,9 @@ struct EtcdGatewayFields {
     var plain: String { String(stringValue.filter { $0 != "_" }).lowercased() }
   }
 
-  init(_ decoder: any Decoder) throws {
+  init(_ json: [UInt8]) throws { self = try JSONDecoder().decode(Self.self, from: Data(json)) }
+
+  init(from decoder: any Decoder) throws {
     container = try decoder.container(keyedBy: Key.self)
     keys = Dictionary(container.allKeys.map { ($0.plain, $0) }, uniquingKeysWith: { first, _ in first })
   }
@@ -28,77 +30,61 @@ struct EtcdGatewayFields {
     return key
   }
 
-  func unsigned(_ name: String) throws -> UInt64 {
-    guard let key = try key(name) else { return 0 }
-    if let number = try? container.decode(UInt64.self, forKey: key) { return number }
-    let text = try container.decode(String.self, forKey: key)
-    guard !text.isEmpty, text.utf8.count <= 20, text.utf8.allSatisfy({ (48...57).contains($0) }),
-      let number = UInt64(text)
-    else { throw corrupted(key, "is not an unsigned 64-bit number") }
-    return number
-  }
-
-  func signed(_ name: String) throws -> Int64 {
-    guard let key = try key(name) else { return 0 }
-    if let number = try? container.decode(Int64.self, forKey: key) { return number }
-    let text = try container.decode(String.self, forKey: key)
-    guard text.utf8.count <= 20, !text.hasPrefix("+"), let number = Int64(text) else {
-      throw corrupted(key, "is not a 64-bit number")
-    }
-    return number
-  }
+  var path: String { Self.path(container.codingPath) }
 
   func has(_ name: String) throws -> Bool { try key(name) != nil }
 
-  func text(_ name: String) throws -> String {
-    guard let key = try key(name) else { return "" }
-    return Self.printable(try container.decode(String.self, forKey: key))
+  func unsigned(_ number: UInt64, _ name: String) throws -> UInt64 { try integer(name, "an unsigned 64-bit number") }
+
+  func signed(_ number: UInt64, _ name: String) throws -> Int64 { try integer(name, "a 64-bit number") }
+
+  func truth(_ number: UInt64, _ name: String) throws -> Bool {
+    try (try? value(Bool.self, name)) ?? parsed(name, "true or false") { Bool($0) } ?? false
   }
 
-  func texts(_ name: String) throws -> [String] { try list(name, of: String.self).map(Self.printable) }
+  func enumeration(_ number: UInt64, _ name: String) throws -> String {
+    try (try? value(Int64.self, name)).map { String($0) } ?? text(number, name)
+  }
 
-  func truth(_ name: String) throws -> Bool {
-    guard let key = try key(name) else { return false }
-    if let value = try? container.decode(Bool.self, forKey: key) { return value }
-    switch try container.decode(String.self, forKey: key) {
-    case "true": return true
-    case "false": return false
-    default: throw corrupted(key, "is neither true nor false")
+  func bytes(_ number: UInt64, _ name: String) throws -> [UInt8] {
+    try parsed(name, "base64") { Data(base64Encoded: $0).map { Array($0) } } ?? []
+  }
+
+  func text(_ number: UInt64, _ name: String) throws -> String {
+    EtcdGateway.printable(try value(String.self, name) ?? "")
+  }
+
+  func texts(_ number: UInt64, _ name: String) throws -> [String] {
+    (try value([String].self, name) ?? []).map(EtcdGateway.printable)
+  }
+
+  func message(_ number: UInt64, _ name: String) throws -> (any EtcdFields)? { try value(Self.self, name) }
+
+  func messages(_ number: UInt64, _ name: String) throws -> [any EtcdFields] { try value([Self].self, name) ?? [] }
+
+  private func integer<Number: FixedWidthInteger & Decodable>(_ name: String, _ kind: String) throws -> Number {
+    if let number = try? value(Number.self, name) { return number }
+    return try parsed(name, kind) { $0.utf8.count <= 20 && !$0.hasPrefix("+") ? Number($0) : nil } ?? 0
+  }
+
+  /// A value that is written as a string; nil if the field is missing.
+  private func parsed<Value>(_ name: String, _ kind: String, _ parse: (String) -> Value?) throws -> Value? {
+    guard let key = try key(name), let text = try value(String.self, name) else { return nil }
+    guard let value = parse(text) else {
+      throw MalformedMessage(Self.path(container.codingPath + [key]), "is not \(kind)")
     }
+    return value
   }
 
-  /// An enumeration's name; a number is written as text.
-  func name(_ name: String) throws -> String {
-    guard let key = try key(name) else { return "" }
-    if let number = try? container.decode(Int64.self, forKey: key) { return String(number) }
-    return Self.printable(try container.decode(String.self, forKey: key))
-  }
-
-  func list<Element: Decodable>(_ name: String, of element: Element.Type) throws -> [Element] {
-    guard let key = try key(name) else { return [] }
-    return try container.decode([Element].self, forKey: key)
-  }
-
-  func object<Value: Decodable>(_ name: String, of value: Value.Type) throws -> Value? {
+  private func value<Value: Decodable>(_ type: Value.Type, _ name: String) throws -> Value? {
     guard let key = try key(name) else { return nil }
-    return try container.decode(Value.self, forKey: key)
-  }
-
-  /// Text that is safe to print: a host must not be able to control the reader's terminal.
-  static func printable(_ text: String) -> String {
-    guard text.unicodeScalars.contains(where: isControl) else { return text }
-    return String(String.UnicodeScalarView(text.unicodeScalars.map { isControl($0) ? "\u{FFFD}" : $0 }))
-  }
-
-  private static func isControl(_ scalar: Unicode.Scalar) -> Bool {
-    switch scalar.properties.generalCategory {
-    case .control, .format, .lineSeparator, .paragraphSeparator: true
-    default: false
+    do { return try container.decode(type, forKey: key) } catch {
+      throw MalformedMessage(Self.path(container.codingPath + [key]), "is of another type")
     }
   }
 
-  private func corrupted(_ key: Key, _ what: String) -> DecodingError {
-    DecodingError.dataCorrupted(
-      DecodingError.Context(codingPath: container.codingPath + [key], debugDescription: what))
+  private static func path(_ keys: [any CodingKey]) -> String {
+    keys.map { $0.intValue.map { "[\($0)]" } ?? $0.stringValue.filter { $0.isASCII }.prefix(40).description }
+      .joined(separator: ".")
   }
 }

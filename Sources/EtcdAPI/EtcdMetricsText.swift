@@ -63,14 +63,7 @@ struct Sample {
   }
 
   private static func word(_ rest: inout ArraySlice<UInt8>) -> ArraySlice<UInt8> {
-    let word = rest.prefix {
-      switch $0 {
-      case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"),
-        UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "_"), UInt8(ascii: ":"):
-        true
-      default: false
-      }
-    }
+    let word = rest.prefix { $0.isAlphanumeric || $0 == UInt8(ascii: "_") || $0 == UInt8(ascii: ":") }
     rest = rest[word.endIndex...]
     return word
   }
@@ -105,7 +98,7 @@ struct Sample {
     var bytes: [UInt8] = []
     while let byte = rest.popFirst() {
       switch byte {
-      case UInt8(ascii: "\""): return EtcdGatewayFields.printable(String(decoding: bytes, as: UTF8.self))
+      case UInt8(ascii: "\""): return EtcdGateway.printable(String(decoding: bytes, as: UTF8.self))
       case UInt8(ascii: "\\"):
         guard let escaped = rest.popFirst() else { return nil }
         bytes.append(escaped == UInt8(ascii: "n") ? UInt8(ascii: "\n") : escaped)

@@ -54,7 +54,7 @@ struct SSHConfigReader {
     // Options below a `Match` that cannot be evaluated are left out.
     var isSkipping = false
     for (index, line) in source.lines.enumerated() {
-      let words = Self.words(line)
+      let words = SSHConfigLine.words(line)
       guard let first = words.first else { continue }
       let keyword = first.text.lowercased()
       let place = SourcePosition(file: file, line: index + 1, column: first.column + 1)
@@ -104,40 +104,5 @@ struct SSHConfigReader {
     }
     // What follows belongs to the block that contains the `Include`.
     blocks.append(Block(pattern: current.pattern, around: around, position: current.position))
-  }
-
-  /// `Keyword argument ...` or `Keyword=argument`. An argument with spaces is in quotes of either kind, or has a
-  /// backslash before each space. A backslash before anything but a quote, a space or another backslash is an
-  /// ordinary character.
-  private static func words(_ line: [Unicode.Scalar]) -> [(text: String, column: Int)] {
-    var words: [(text: String, column: Int)] = []
-    var index = 0
-    let isBlank = { (scalar: Unicode.Scalar) in scalar == " " || scalar == "\t" }
-    while index < line.count {
-      while index < line.count, isBlank(line[index]) || words.count == 1 && line[index] == "=" { index += 1 }
-      guard index < line.count, line[index] != "#" else { break }
-      let start = index
-      var word = String.UnicodeScalarView()
-      var quote: Unicode.Scalar?
-      while index < line.count {
-        let scalar = line[index]
-        let next = index + 1 < line.count ? line[index + 1] : nil
-        if scalar == "\\", let next, "\"'\\".unicodeScalars.contains(next) || next == " " && quote == nil {
-          word.append(next)
-          index += 1
-        } else if scalar == quote {
-          quote = nil
-        } else if quote == nil, scalar == "\"" || scalar == "'" {
-          quote = scalar
-        } else if quote == nil, isBlank(scalar) || words.isEmpty && scalar == "=" {
-          break
-        } else {
-          word.append(scalar)
-        }
-        index += 1
-      }
-      words.append((String(word), start))
-    }
-    return words
   }
 }

@@ -39,12 +39,8 @@ enum OpenSSLLibrary {
 
   /// SHA-256, lowercase hexadecimal.
   static func sha256(_ bytes: UnsafeRawBufferPointer) -> String {
-    withUnsafeTemporaryAllocation(byteCount: Int(EVP_MAX_MD_SIZE), alignment: 1) { digest in
-      var length: UInt32 = 0
-      EVP_Digest(
-        bytes.baseAddress, bytes.count, digest.baseAddress?.assumingMemoryBound(to: UInt8.self), &length, EVP_sha256(),
-        nil)
-      return Hexadecimal.text(of: digest.prefix(Int(length)))
-    }
+    let digest = SHA256Digest()
+    digest.add(bytes)
+    return Hexadecimal.text(of: digest.finish() ?? [])
   }
 }

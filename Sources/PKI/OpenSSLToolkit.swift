@@ -8,7 +8,7 @@ public import QuorateContracts
 /// millisecond each. OpenSSL clears every block of memory it frees, in the whole process (``wipesFreedMemory``).
 public struct OpenSSLToolkit: CertificateToolkit {
   private let clock: @Sendable () -> Instant
-  private let known = KnownCertificates()
+  private let known = CertificateCache()
 
   /// Makes a toolkit that uses the system clock.
   public init() { self.init(clock: { Instant(secondsSinceEpoch: Int64(time(nil))) }) }

@@ -1,5 +1,5 @@
-internal import COpenSSL
 internal import QuorateContracts
+internal import COpenSSL
 
 /// A certificate's subject, limited to what kubeadm's certificates use.
 struct SubjectName: Equatable {
@@ -46,7 +46,8 @@ struct SubjectName: Equatable {
     let entries = organizations.map { (NID_organizationName, $0) } + (commonName.map { [(NID_commonName, $0)] } ?? [])
     for (type, value) in entries {
       let bytes = Array(value.utf8)
-      let encoding = bytes.allSatisfy(Self.isPrintable) ? V_ASN1_PRINTABLESTRING : V_ASN1_UTF8STRING
+      // The characters of a PrintableString (X.680).
+      let encoding = value.isAlphanumeric(or: " '()+,-./:=?") ? V_ASN1_PRINTABLESTRING : V_ASN1_UTF8STRING
       guard X509_NAME_add_entry_by_NID(name, type, encoding, bytes, Int32(bytes.count), -1, 0) == 1 else {
         X509_NAME_free(name)
         throw OpenSSLLibrary.failure("the name cannot be written")
@@ -55,14 +56,6 @@ struct SubjectName: Equatable {
     return name
   }
 
-  /// Whether a byte is allowed in a PrintableString (X.680).
-  private static func isPrintable(_ byte: UInt8) -> Bool {
-    switch byte {
-    case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"): true
-    case UInt8(ascii: "0")...UInt8(ascii: "9"): true
-    default: " '()+,-./:=?".utf8.contains(byte)
-    }
-  }
 }
 
 /// The text of an ASN.1 string. Bytes that could disturb a terminal or look like the end of the text are shown as
@@ -81,12 +74,12 @@ func readableText(_ string: UnsafeRawPointer?, _ what: String) throws(PluginErro
 func readableText(_ bytes: some Sequence<UInt8>) -> String {
   var text = ""
   for scalar in String(decoding: Array(bytes), as: UTF8.self).unicodeScalars {
-    switch scalar.properties.generalCategory {
-    case .control, .format, .lineSeparator, .paragraphSeparator:
+    if scalar.isUnprintable {
       text +=
         scalar.value < 256
         ? "\\x" + Hexadecimal.text(of: [UInt8(scalar.value)]) : "\\u{\(String(scalar.value, radix: 16))}"
-    default: text += scalar == "\\" ? "\\\\" : String(scalar)
+    } else {
+      text += scalar == "\\" ? "\\\\" : String(scalar)
     }
   }
   return text

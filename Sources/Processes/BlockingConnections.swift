@@ -37,7 +37,7 @@ package final class BlockingConnections<Connection: Sendable>: Sendable {
   /// The connection for a handle, and its host's name.
   package func find(_ handle: ConnectionHandle) throws(TransportError) -> (connection: Connection, name: String) {
     guard let entry = state.withLock({ $0.entries[handle.id] }) else {
-      throw TransportError(.connectionLost, host: "", why: "the connection is closed")
+      throw .unknownHandle
     }
     return (entry.connection, entry.name)
   }
@@ -53,8 +53,7 @@ package final class BlockingConnections<Connection: Sendable>: Sendable {
   /// - Returns: The connection; nil if it was not open.
   package func remove(_ handle: ConnectionHandle) -> Connection? {
     guard let entry = state.withLock({ $0.entries.removeValue(forKey: handle.id) }) else { return nil }
-    let error = TransportError(.connectionLost, host: entry.name, why: "the connection to \(entry.name) was closed")
-    for stop in entry.calls.values { stop.raise(error) }
+    for stop in entry.calls.values { stop.raise(.closed(host: entry.name)) }
     return entry.connection
   }
 
@@ -85,7 +84,7 @@ package final class BlockingConnections<Connection: Sendable>: Sendable {
       state.callCount += 1
       return (id, entry)
     }
-    guard let entry else { throw TransportError(.connectionLost, host: "", why: "the connection is closed") }
+    guard let entry else { throw .unknownHandle }
     let (connection, name) = (entry.connection, entry.name)
     let result = await stop.call(host: name) { body(connection, name, stop) }
     let idle = state.withLock { state in
@@ -105,16 +104,7 @@ extension CallStop {
   package func call<Value: Sendable>(
     host: String, _ body: @escaping @Sendable () -> Result<Value, TransportError>
   ) async -> Result<Value, TransportError> {
-    let result = await DetachedThread.value(
-      of: body, onCancel: { raise(TransportError(.cancelled, host: host, why: "the call to \(host) was cancelled")) })
-    return result ?? .failure(TransportError(.internal, host: host, why: "the system allows no more threads"))
-  }
-}
-
-extension TransportError {
-  /// The error for a process that has run out of descriptors.
-  package static func noDescriptors(host: String) -> TransportError {
-    TransportError(
-      .internal, host: host, why: "no descriptors are left", fix: "raise the limit of open files (ulimit -n)")
+    await DetachedThread.value(of: body, onCancel: { raise(.cancelled(host: host)) })
+      ?? .failure(.noThreads(host: host))
   }
 }

@@ -41,7 +41,9 @@ package final class CommandProcess {
   private let deadline: UInt64?
   private var dialogue: ElevationDialogue
   private let output: CommandOutput
-  private var input: ProcessInput
+  /// The dialogue's part of the input, which comes first.
+  private let opening: CommandInput
+  private let input: CommandInput
   private var errorOutput: [UInt8] = []
   /// The beginning of what was written before the command started.
   private var preamble: [UInt8] = []
@@ -75,22 +77,17 @@ package final class CommandProcess {
     self.host = host
     self.user = user
     self.stop = stop
-    deadline = request.timeoutSeconds.map { Self.now + UInt64(max(0, min($0, 1e9)) * 1e9) }
+    deadline = request.timeoutSeconds.map(Uptime.after)
     dialogue = ElevationDialogue(form, checksSudo: checksSudo)
     output = CommandOutput(request.output)
-    input = ProcessInput(greeting: dialogue.greeting, text: ElevationDialogue.text(of: request.command), request.input)
+    opening = CommandInput([.bytes(dialogue.greeting)])
+    input = CommandInput([.bytes(ElevationDialogue.text(of: request.command))] + request.input)
   }
 
   /// The buffer may have held a key.
   deinit {
-    if let start = buffer.baseAddress { explicit_bzero(start, buffer.count) }
+    buffer.wipe()
     buffer.deallocate()
-  }
-
-  private static var now: UInt64 {
-    var time = timespec()
-    clock_gettime(CLOCK_MONOTONIC, &time)
-    return UInt64(time.tv_sec) * 1_000_000_000 + UInt64(time.tv_nsec)
   }
 
   /// Runs it.
@@ -122,7 +119,7 @@ package final class CommandProcess {
     }
   }
 
-  private static var startLimit: UInt64 { now + UInt64(ElevationDialogue.startSeconds * 1e9) }
+  private static var startLimit: UInt64 { Uptime.after(ElevationDialogue.startSeconds) }
 
   /// Waits while another command finds out whether sudo needs a password.
   ///
@@ -138,7 +135,7 @@ package final class CommandProcess {
       case .wait: break
       }
       if let reason = stop.reason { return .failure(reason) }
-      if let deadline, Self.now >= deadline { return .failure(timedOut) }
+      if let deadline, Uptime.now >= deadline { return .failure(.timedOut(request, host: host)) }
       var entry = pollfd(fd: stop.descriptor, events: Int16(POLLIN), revents: 0)
       poll(&entry, 1, 20)
     }
@@ -199,8 +196,8 @@ package final class CommandProcess {
     while true {
       let hasMoved = try turn(&pipes)
       if let reason = stop.reason { throw .error(reason) }
-      if let deadline, Self.now >= deadline { throw .error(timedOut) }
-      if !dialogue.hasStarted, !isPasswordDue, Self.now >= startLimit {
+      if let deadline, Uptime.now >= deadline { throw .error(.timedOut(request, host: host)) }
+      if !dialogue.hasStarted, !isPasswordDue, Uptime.now >= startLimit {
         throw .error(dialogue.lateness(host: host, user: user))
       }
       if hasMoved {
@@ -215,25 +212,19 @@ package final class CommandProcess {
     }
   }
 
-  private var timedOut: TransportError {
-    TransportError(
-      .timedOut, host: host,
-      why: "the command on \(host) did not end within \(Int(request.timeoutSeconds ?? 0)) seconds")
-  }
-
   /// Does whatever is possible right now. Returns false if nothing was.
   private func turn(_ pipes: inout Pipes) throws(Stop) -> Bool {
     var hasMoved = false
     if isPasswordDue { hasMoved = try sendPassword() }
     if let descriptor = pipes.input {
-      switch input.write(
-        to: descriptor, buffer, mayTakeInput: dialogue.mayTakeInput, hasStarted: dialogue.hasStarted)
-      {
+      let source = opening.isDone && dialogue.mayTakeInput ? input : opening
+      switch source.write(mayRead: dialogue.hasStarted, scratch: buffer, { Self.write($0, to: descriptor) }) {
       case .moved: hasMoved = true
       case .waiting: break
-      case .ended: Pipes.close(&pipes.input)
+      case .closed: Pipes.close(&pipes.input)
       case .failed(let code): throw .error(failure("the command's input cannot be read", code))
       }
+      if input.isDone { Pipes.close(&pipes.input) }
     }
     if let descriptor = pipes.errors, let count = read(descriptor) {
       hasMoved = true
@@ -245,6 +236,12 @@ package final class CommandProcess {
       if count == 0 { Pipes.close(&pipes.output) } else { try takeOutput(count) }
     }
     return hasMoved
+  }
+
+  /// Writes to our own pipe, which is non-blocking.
+  private static func write(_ bytes: UnsafeRawBufferPointer, to pipe: Int32) -> DescriptorIO.Outcome {
+    let count = Glibc.write(pipe, bytes.baseAddress, bytes.count)
+    return count >= 0 ? .moved(count) : errno == EAGAIN || errno == EINTR ? .wouldBlock : .ended
   }
 
   /// Reads into the buffer. Returns the number of bytes, 0 at the end, nil if there is nothing yet.
@@ -302,7 +299,7 @@ package final class CommandProcess {
     }
     (isPasswordDue, isOnTrial) = (false, true)
     startLimit = Self.startLimit
-    input.add(password: password)
+    opening.append(password: password)
     dialogue.passwordWasSent()
     return true
   }
@@ -313,16 +310,8 @@ package final class CommandProcess {
   }
 
   private func note(_ progress: CommandOutput.Progress, _ hasMoved: inout Bool) throws(Stop) {
-    switch progress {
-    case .open: hasMoved = true
-    case .full: break
-    case .tooLarge:
-      throw .error(
-        TransportError(.outputTooLarge, host: host, why: "the command wrote more than the caller takes"))
-    case .readerGone:
-      throw .error(TransportError(.cancelled, host: host, why: "the reader of the command's output went away"))
-    case .failed(let code): throw .error(failure("the command's output cannot be written", code))
-    }
+    if let error = progress.error(host: host) { throw .error(error) }
+    if case .open = progress { hasMoved = true }
   }
 
   private func failure(_ what: String, _ code: Int32) -> TransportError {
@@ -336,16 +325,15 @@ package final class CommandProcess {
     }
     add(pipes.errors, POLLIN)
     add(output.isFull ? output.descriptor : pipes.output, output.isFull ? POLLOUT : POLLIN)
-    switch input.awaited(mayTakeInput: dialogue.mayTakeInput, hasStarted: dialogue.hasStarted) {
-    case .pipe: add(pipes.input, POLLOUT)
-    case .descriptor(let number): add(pipes.input == nil ? nil : number, POLLIN)
-    case .nothing: break
+    if !opening.isDone || dialogue.mayTakeInput && input.awaited == nil {
+      add(pipes.input, POLLOUT)
+    } else if dialogue.hasStarted, pipes.input != nil {
+      add(input.awaited, POLLIN)
     }
     var timeout = milliseconds ?? -1
     let limits = [deadline, dialogue.hasStarted || isPasswordDue ? nil : startLimit].compactMap { $0 }
     if let deadline = limits.min() {
-      let now = Self.now
-      let left = Int32(min((deadline > now ? deadline - now : 0) / 1_000_000 + 1, 1 << 30))
+      let left = Int32(min(Uptime.seconds(until: deadline) * 1000 + 1, 1e9))
       timeout = timeout < 0 ? left : min(timeout, left)
     }
     poll(&entries, nfds_t(entries.count), timeout)

@@ -42,6 +42,7 @@ package struct ProgramRun: Sendable {
     let clock = ContinuousClock()
     let end = clock.now + .seconds(seconds)
     var buffer = [UInt8](repeating: 0, count: 64 << 10)
+    var pause: Int32 = 1
     while true {
       let hasEnded = process.hasEnded
       // By now, everything that it wrote is in the pipes. They hold at most 1 MiB, even if another process continues
@@ -64,8 +65,8 @@ package struct ProgramRun: Sendable {
         return
       }
       // If a process has closed its outputs, or left them to another one, `poll` does not notice its end.
-      let isSilent = entries[0].fd < 0 && entries[1].fd < 0
-      poll(&entries, nfds_t(entries.count), isSilent ? 10 : 100)
+      poll(&entries, nfds_t(entries.count), entries[0].fd < 0 ? pause : 100)
+      if entries[0].fd < 0 { pause = min(pause * 2, 100) }
     }
   }
 

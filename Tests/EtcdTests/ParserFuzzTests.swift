@@ -40,7 +40,7 @@ import Testing
   }()
 
   private static func read(_ bytes: [UInt8], asked: Int64 = 0) throws -> EtcdHash {
-    try EtcdMessages.hashKV(GRPCMessage.fields(bytes, of: "a hash"), asked: asked)
+    try GRPCMessage.read(bytes, as: EtcdResponses.hash(asked: asked))
   }
 
   @Test func `A gRPC answer is read`() throws {
@@ -50,9 +50,11 @@ import Testing
   }
 
   @Test func `A gRPC request is valid protobuf`() {
-    #expect(GRPCMessage.framed(ProtobufMessage().with(1, signed: 0)) == [0, 0, 0, 0, 0])
-    #expect(GRPCMessage.framed(ProtobufMessage().with(1, signed: 300)) == [0, 0, 0, 0, 3, 8, 0xAC, 0x02])
-    #expect(ProtobufMessage().with(2, "ab").with(3, true).with(4, [""]).bytes == [0x12, 2, 97, 98, 0x18, 1])
+    #expect(GRPCMessage.framed(EtcdRequest().with(1, "revision", signed: 0)) == [0, 0, 0, 0, 0])
+    #expect(GRPCMessage.framed(EtcdRequest().with(1, "revision", signed: 300)) == [0, 0, 0, 0, 3, 8, 0xAC, 0x02])
+    let request = EtcdRequest().with(2, "a", "ab").with(3, "b", true).with(4, "c", [""]).with(5, "d", signed: 7)
+    #expect(request.protobuf == [0x12, 2, 97, 98, 0x18, 1, 0x28, 7])
+    #expect(request.json == Array(#"{"a":"ab","b":true,"d":"7"}"#.utf8))
   }
 
   @Test(
@@ -92,9 +94,10 @@ import Testing
     var bytes: [UInt8] = []
     for start in stride(from: 0, to: 1024, by: 100) {
       let piece = Array(content[start..<min(start + 100, 1024)])
-      bytes += GRPCMessage.framed(ProtobufMessage().with(2, UInt64(1024 - start - piece.count)).with(3, piece))
+      bytes += GRPCMessage.framed(
+        EtcdRequest().with(2, "", UInt64(1024 - start - piece.count)).with(3, "", bytes: piece))
     }
-    return bytes + GRPCMessage.framed(ProtobufMessage().with(3, Array(sum)))
+    return bytes + GRPCMessage.framed(EtcdRequest().with(3, "", bytes: Array(sum)))
   }()
 
   @Test func `A snapshot is written unchanged, no matter in which pieces it arrives`() throws {

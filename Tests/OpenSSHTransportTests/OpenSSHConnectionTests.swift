@@ -65,7 +65,7 @@ import Testing
       ("ops@10.0.0.6's password: ", nil),
       ("Are you sure you want to continue connecting (yes/no/[fingerprint])? ", nil),
       ("", nil),
-    ] { #expect(PassphraseQuestions.subject(of: question) == subject) }
+    ] { #expect(PassphrasePrompts.subject(of: question) == subject) }
   }
 
   @Test func `One connection serves a whole run, and none is left open`() async throws {

@@ -9,14 +9,14 @@ struct NamedReleases: ReleaseFiles {
   /// Parts of the places of files that it does not have.
   var missing: [String] = []
 
-  func file(_ file: ReleaseFile) async throws(RunFailure) -> KeptFile {
+  func file(_ file: ReleaseFile) async throws(RunFailure) -> CachedFile {
     if missing.contains(where: { file.place.contains($0) }) { throw .notFound(file.place, status: 404, isMirror: true) }
     return Self.stored(file.place)
   }
 
   func isAbsence(_ failure: RunFailure) -> Bool { failure.code == RunFailure.notFoundCode }
 
-  func image(_ name: String, architecture: String) async throws(RunFailure) -> KeptFile? {
+  func image(_ name: String, architecture: String) async throws(RunFailure) -> CachedFile? {
     hasImages ? Self.stored("images/\(architecture)/\(name)") : nil
   }
 
@@ -27,10 +27,10 @@ struct NamedReleases: ReleaseFiles {
   func origin(ofImage name: String) -> String { String(name.prefix { $0 != "/" }) }
 
   /// A file with a sum of its own.
-  static func stored(_ name: String) -> KeptFile {
+  static func stored(_ name: String) -> CachedFile {
     let number = name.utf8.reduce(UInt64(14_695_981_039_346_656_037)) { ($0 ^ UInt64($1)) &* 1_099_511_628_211 }
     let digits = String(number, radix: 16)
-    return KeptFile(
+    return CachedFile(
       path: "/nowhere/" + name, sha256: String(repeating: "0", count: 64 - digits.count) + digits,
       count: name.utf8.count)
   }
@@ -38,7 +38,7 @@ struct NamedReleases: ReleaseFiles {
   /// A supply of them.
   var supply: ReleaseSupply {
     ReleaseSupply(files: self) { names, archive in
-      var members: [String: KeptFile] = [:]
+      var members: [String: CachedFile] = [:]
       for name in names { members[name] = Self.stored(archive.path + "!" + name) }
       return members
     }

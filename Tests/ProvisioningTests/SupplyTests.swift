@@ -155,7 +155,7 @@ import Testing
     let content = Data("a program".utf8)
     try content.write(to: URL(filePath: folder + "/runc"))
     let sum = NamedReleases.stored("runc").sha256
-    PromisedFiles(cacheFolder: folder).add(KeptFile(path: folder + "/runc", sha256: sum, count: content.count))
+    PlannedFiles(cacheFolder: folder).add(CachedFile(path: folder + "/runc", sha256: sum, count: content.count))
 
     let later = ReleaseSupply(files: NamedReleases(), cacheFolder: folder)
     let (descriptor, count) = try await later.open("program:" + sum)

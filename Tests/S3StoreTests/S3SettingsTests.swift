@@ -63,7 +63,7 @@ import Testing
       #expect(keys4.id == "second")
       let server = try settings([:]).server(in: environment)
       #expect(server.url == "https://minio.example:9000" && server.bucketInPath == "backups")
-      #expect(server.region == "eu-central-1" && !server.isHere)
+      #expect(server.region == "eu-central-1" && !server.isLocal)
     }
     try withHome(Self.files) { environment in
       let keys = try environment.keys(nil)

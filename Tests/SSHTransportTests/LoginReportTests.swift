@@ -8,7 +8,7 @@ import Testing
   private func error(_ report: LoginReport, becomesRoot: Bool = false) -> TransportError {
     report.error(
       host: "infra0", endpoint: HostEndpoint(host: "10.0.0.6"), user: "ops", methods: "publickey",
-      wayOut: HostKeyPolicy.wayOut(becomesRoot: becomesRoot))
+      fallback: HostKeyPolicy.fallback(becomesRoot: becomesRoot))
   }
 
   @Test func `If a host older than OpenSSH 8.8 refuses an RSA key, openssh is advised, not authorized_keys`() {
@@ -40,15 +40,17 @@ import Testing
       (#"IdentityFile ~/my\ key"#, ["IdentityFile", "~/my key"]),
       ("Port=22", ["Port", "22"]), ("Port = 22", ["Port", "22"]), ("# Port 22", []), ("", []),
       ("ProxyCommand ssh -W %h:%p a=b", ["ProxyCommand", "ssh", "-W", "%h:%p", "a=b"]),
-    ] as [(String, [String])] { #expect(ClientConfiguration.words(of: line) == words, "\(line)") }
+    ] as [(String, [String])] {
+      #expect(SSHConfigLine.words(Array(line.unicodeScalars)).map(\.text) == words, "\(line)")
+    }
     Mutations(seed: 21).run(Array(#"Host "a b" 'c' \ d=e # f"#.utf8), rounds: 3000) {
-      _ = ClientConfiguration.words(of: String(decoding: $0, as: UTF8.self))
+      _ = SSHConfigLine.words(Array(String(decoding: $0, as: UTF8.self).unicodeScalars))
     }
   }
 
   @Test func `Host is case-sensitive`() {
-    #expect(ClientConfiguration.matches("infra0", ["infra?"]) && !ClientConfiguration.matches("infra0", ["Infra0"]))
-    #expect(!ClientConfiguration.matches("infra0", ["*", "!infra0"]) && !ClientConfiguration.matches("a", ["!b"]))
+    #expect(SSHHostPattern(["infra?"]).matches("infra0") && !SSHHostPattern(["Infra0"]).matches("infra0"))
+    #expect(!SSHHostPattern(["*", "!infra0"]).matches("infra0") && !SSHHostPattern(["!b"]).matches("a"))
   }
 
   @Test func `For a host in ssh_config, the transport that reads it is advised`() async throws {
@@ -57,13 +59,13 @@ import Testing
     try folder.write(
       "config", "Host other\n  User x\nHost infra0\n  ForwardAgent no\n  User ops\n  Include \(folder.path("more"))\n")
     let configuration = ClientConfiguration(files: [folder.path("none"), folder.path("config")])
-    let wayOut = HostKeyPolicy.wayOut(becomesRoot: false)
+    let fallback = HostKeyPolicy.fallback(becomesRoot: false)
     func fix(_ code: TransportError.Code, _ host: String) -> String {
-      configuration.explained(TransportError(code, host: "a", why: "w", fix: "f"), host: host, wayOut: wayOut).fix
+      configuration.explained(TransportError(code, host: "a", why: "w", fix: "f"), host: host, fallback: fallback).fix
     }
     #expect(
       fix(.unreachable, "infra0")
-        == "f; \(folder.path("more")):1 sets ProxyJump for this host, which is not read here: use \(wayOut)")
+        == "f; \(folder.path("more")):1 sets ProxyJump for this host, which is not read here: use \(fallback)")
     #expect(fix(.authenticationFailed, "infra0").contains("\(folder.path("config")):5 sets User for this host"))
     #expect(fix(.unreachable, "other") == "f" && fix(.timedOut, "infra0") == "f")
   }

@@ -39,15 +39,8 @@ public struct OperatorFiles: Sendable {
         why: "it is not a regular file of at most \(limit >> 10) KiB",
         fix: "check the path")
     }
-    var length = 0
-    let whole = SecretBytes(count: Int(status.st_size)) { memory in
-      while length < memory.count {
-        let count = Glibc.read(descriptor, memory.baseAddress?.advanced(by: length), memory.count - length)
-        if count < 0 && errno == EINTR { continue }
-        guard count > 0 else { break }
-        length += count
-      }
-    }
+    var length: Int?
+    let whole = SecretBytes(count: Int(status.st_size)) { length = FileDescriptors.fill($0, from: descriptor) }
     guard length == whole.count else { throw failure("cannot read \(path)") }
     return whole
   }
@@ -146,6 +139,15 @@ public struct OperatorFiles: Sendable {
     throw failure("cannot make the folder \(path)")
   }
 
+  /// Creates a folder and its missing parents, for this user only. A failure shows when the folder is used.
+  package static func makeFolders(_ path: String) {
+    var made = path.hasPrefix("/") ? "" : "."
+    for part in path.split(separator: "/") {
+      made += "/" + part
+      mkdir(made, 0o700)
+    }
+  }
+
   /// Corrects a file's mode.
   ///
   /// - Returns: Whether it was another one.
@@ -161,17 +163,9 @@ public struct OperatorFiles: Sendable {
     let temporary = "\(path).\(Nonce.make())"
     let descriptor = open(temporary, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, mode)
     guard descriptor >= 0 else { throw failure("cannot write \(path)") }
-    var isWhole = fchmod(descriptor, mode) == 0
-    content.withBytes { bytes in
-      var offset = 0
-      while isWhole && offset < bytes.count {
-        let count = Glibc.write(descriptor, bytes.baseAddress?.advanced(by: offset), bytes.count - offset)
-        if count < 0 && errno == EINTR { continue }
-        isWhole = count > 0
-        offset += max(count, 0)
-      }
-    }
-    isWhole = isWhole && fsync(descriptor) == 0
+    let isWhole =
+      fchmod(descriptor, mode) == 0 && content.withBytes { FileDescriptors.write(all: $0, to: descriptor) }
+      && fsync(descriptor) == 0
     let error = errno
     close(descriptor)
     guard isWhole else {

@@ -34,12 +34,10 @@ package struct PartialFile: Sendable {
           fix: "wait until it has ended, or choose another name")
       }
       // The previous owner of the lock may have renamed or removed the file since it was opened here.
-      var own = stat()
-      var named = stat()
-      if fstat(descriptor, &own) == 0, stat(partial, &named) == 0, own.st_ino == named.st_ino,
-        own.st_dev == named.st_dev
-      {
-        guard own.st_mode & S_IFMT == S_IFREG, own.st_uid == geteuid(), fchmod(descriptor, 0o600) == 0,
+      if FileDescriptors.isFile(descriptor, at: partial) {
+        var own = stat()
+        guard fstat(descriptor, &own) == 0, own.st_mode & S_IFMT == S_IFREG, own.st_uid == geteuid(),
+          fchmod(descriptor, 0o600) == 0,
           ftruncate(descriptor, 0) == 0
         else {
           close(descriptor)

@@ -1,3 +1,5 @@
+internal import Glibc
+
 /// Where a command's standard output goes, for a transport that passes it on without blocking.
 package final class CommandOutput {
   /// What happened to the bytes.
@@ -12,6 +14,18 @@ package final class CommandOutput {
     case readerGone
     /// The descriptor failed: an `errno`.
     case failed(Int32)
+
+    /// The error that ends the command; nil: it continues.
+    package func error(host: String) -> TransportError? {
+      switch self {
+      case .open, .full: nil
+      case .tooLarge: .outputTooLarge(host: host)
+      case .readerGone: TransportError(.cancelled, host: host, why: "the reader of the command's output went away")
+      case .failed(let code):
+        TransportError(
+          .internal, host: host, why: "the command's output cannot be written: \(String(cString: strerror(code)))")
+      }
+    }
   }
 
   /// The collected output.

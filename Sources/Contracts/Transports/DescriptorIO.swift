@@ -73,6 +73,34 @@ public struct DescriptorIO: Sendable {
     }
   }
 
+  /// Writes all bytes, waiting for room as needed. Blocks.
+  ///
+  /// - Parameter isCancelled: Checked at least five times a second.
+  /// - Returns: Nil, or an `errno`: `ECANCELED` if it was cancelled, `EPIPE` if the reader is gone.
+  package func write(all bytes: UnsafeRawBufferPointer, until isCancelled: () -> Bool) -> Int32? {
+    var rest = bytes
+    while !rest.isEmpty {
+      if isCancelled() { return ECANCELED }
+      switch write(rest) {
+      case .moved(let count): rest = UnsafeRawBufferPointer(rebasing: rest[count...])
+      case .wouldBlock: _ = isReady(POLLOUT, within: 200)
+      case .ended: return EPIPE
+      case .failed(let code): return code
+      }
+    }
+    return nil
+  }
+
+  /// Waits for bytes and reads them. Blocks. Fails with `ECANCELED` if it is cancelled.
+  package func read(into buffer: UnsafeMutableRawBufferPointer, until isCancelled: () -> Bool) -> Outcome {
+    while !isCancelled() {
+      let outcome = read(into: buffer)
+      guard outcome == .wouldBlock else { return outcome }
+      _ = isReady(POLLIN, within: 200)
+    }
+    return .failed(ECANCELED)
+  }
+
   /// Blocks `SIGPIPE` for the calling thread, for good: for threads that a transport made itself.
   public static func blockBrokenPipeSignal() {
     var set = sigset_t()
@@ -81,9 +109,9 @@ public struct DescriptorIO: Sendable {
     pthread_sigmask(SIG_BLOCK, &set, nil)
   }
 
-  private func isReady(_ events: Int32) -> Bool {
+  private func isReady(_ events: Int32, within milliseconds: Int32 = 0) -> Bool {
     var entry = pollfd(fd: descriptor, events: Int16(events), revents: 0)
-    return poll(&entry, 1, 0) > 0
+    return poll(&entry, 1, milliseconds) > 0
   }
 
   private func outcome(_ call: () -> Int) -> Outcome {

@@ -57,11 +57,7 @@ public enum StreamRelay {
     guard isPlain(address) else {
       throw TransportError(.streamTargetUnreachable, host: host, why: "`\(address)` is not an address")
     }
-    var ends: [Int32] = [-1, -1]
-    guard socketpair(AF_UNIX, Int32(SOCK_STREAM.rawValue) | Int32(SOCK_CLOEXEC.rawValue), 0, &ends) == 0 else {
-      throw TransportError(.internal, host: host, why: "no descriptors are left")
-    }
-    let (near, far) = (ends[0], ends[1])
+    guard let (near, far) = FileDescriptors.socketPair() else { throw .noDescriptors(host: host) }
     let request = RunRequest(
       command: command, input: [.bytes(Array("\(address)\n\(port)\n".utf8)), .descriptor(far)],
       output: .descriptor(far), errorLimit: 4096, elevated: false)
@@ -93,9 +89,26 @@ public enum StreamRelay {
     switch result {
     case .failure(let error): throw error
     case .success(let reply):
-      if Task.isCancelled { throw TransportError(.cancelled, host: host, why: "the call to \(host) was cancelled") }
+      if Task.isCancelled { throw .cancelled(host: host) }
       if reply.status == .exited(98) { return .noProgram }
       return .unreachable(HostWords.printable(String(decoding: reply.errorOutput, as: UTF8.self)))
+    }
+  }
+
+  /// Opens a stream, and turns a failure into its error.
+  ///
+  /// - Parameter log: Takes a line for `--verbose`.
+  package static func open(
+    to target: StreamTarget, host: String, log: (String) -> Void,
+    run: @escaping @Sendable (RunRequest) async throws(TransportError) -> RunReply
+  ) async throws(TransportError) -> Int32 {
+    let (name, port, address) = target.parts
+    switch try await open(to: name, port: port, host: host, run: run) {
+    case .connected(let descriptor):
+      log("\(host): sshd does not forward connections; a program there relays to \(address)")
+      return descriptor
+    case .noProgram: throw .forwardingRefused(host: host, place: host, address: address, relayIsMissing: true)
+    case .unreachable(let said): throw .streamUnreachable(host: host, address: address, reason: said)
     }
   }
 
@@ -128,15 +141,7 @@ public enum StreamRelay {
   /// Whether an address has nothing that means something to socat or a shell.
   static func isPlain(_ address: String) -> Bool {
     !address.isEmpty && address.utf8.count <= 255 && address.first != "-"
-      && address.utf8.allSatisfy { byte in
-        switch byte {
-        case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"),
-          UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "."), UInt8(ascii: ":"), UInt8(ascii: "-"),
-          UInt8(ascii: "_"), UInt8(ascii: "%"):
-          true
-        default: false
-        }
-      }
+      && address.isAlphanumeric(or: ".:-_%")
   }
 }
 

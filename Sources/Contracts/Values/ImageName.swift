@@ -4,13 +4,6 @@ public enum ImageName {
   /// and of nothing that a terminal or a shell would take for something else.
   public static func isName(_ text: some StringProtocol) -> Bool {
     guard let first = text.utf8.first, first != UInt8(ascii: "-"), text.utf8.count <= 512 else { return false }
-    return text.utf8.allSatisfy { byte in
-      switch byte {
-      case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"),
-        UInt8(ascii: "0")...UInt8(ascii: "9"):
-        true
-      default: "._-/:@".utf8.contains(byte)
-      }
-    }
+    return text.isAlphanumeric(or: "._-/:@")
   }
 }

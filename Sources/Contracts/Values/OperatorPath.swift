@@ -11,7 +11,21 @@ public enum OperatorPath {
   /// The home folder: `HOME` or, without it, what the system's list of users says.
   public static var home: String {
     if let home = getenv("HOME").map({ String(cString: $0) }), home.hasPrefix("/") { return home }
-    guard let entry = getpwuid(geteuid()), let home = entry.pointee.pw_dir else { return "/root" }
-    return String(cString: home)
+    return UserAccount(geteuid())?.home ?? "/root"
+  }
+}
+
+/// An entry in this machine's user database.
+package struct UserAccount {
+  package let name: String
+  package let home: String
+
+  /// Nil if there is no such user. Thread-safe, unlike `getpwuid`, whose buffer is static.
+  package init?(_ id: UInt32) {
+    let buffer = UnsafeMutablePointer<CChar>.allocate(capacity: 16_384)
+    defer { buffer.deallocate() }
+    var (entry, found) = (passwd(), UnsafeMutablePointer<passwd>?.none)
+    guard getpwuid_r(id, &entry, buffer, 16_384, &found) == 0, found != nil else { return nil }
+    (name, home) = (String(cString: entry.pw_name), String(cString: entry.pw_dir))
   }
 }

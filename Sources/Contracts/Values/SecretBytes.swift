@@ -31,9 +31,7 @@ public final class SecretBytes: @unchecked Sendable, CustomStringConvertible, Cu
   /// Copies bytes and wipes the source.
   public convenience init(wiping bytes: inout [UInt8]) {
     self.init(bytes)
-    bytes.withUnsafeMutableBytes { buffer in
-      if let start = buffer.baseAddress { explicit_bzero(start, buffer.count) }
-    }
+    bytes.withUnsafeMutableBytes { $0.wipe() }
     bytes.removeAll(keepingCapacity: false)
   }
 
@@ -77,9 +75,14 @@ extension [UInt8] {
       var larger: [UInt8] = []
       larger.reserveCapacity(2 * needed)
       larger += self
-      withUnsafeMutableBytes { if let start = $0.baseAddress { explicit_bzero(start, $0.count) } }
+      withUnsafeMutableBytes { $0.wipe() }
       self = larger
     }
     append(contentsOf: bytes)
   }
+}
+
+extension UnsafeMutableRawBufferPointer {
+  /// Overwrites it with zeros, in a way that the optimizer cannot remove.
+  package func wipe() { if let baseAddress { explicit_bzero(baseAddress, count) } }
 }

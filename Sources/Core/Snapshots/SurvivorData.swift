@@ -99,27 +99,17 @@ private struct ProtobufFields {
 
   private init(_ message: ArraySlice<UInt8>) {
     var rest = message
-    while let tag = Self.number(&rest), tag >> 3 != 0 {
+    while let tag = rest.popVarint(), tag >> 3 != 0 {
       switch tag & 7 {
       case 0:
-        guard let value = Self.number(&rest) else { return }
+        guard let value = rest.popVarint() else { return }
         numbers[tag >> 3] = value
       case 2:
-        guard let count = Self.number(&rest), count <= UInt64(rest.count) else { return }
-        parts[tag >> 3] = rest.prefix(Int(count))
-        rest = rest.dropFirst(Int(count))
+        guard let part = rest.popLengthDelimited() else { return }
+        parts[tag >> 3] = part
       default: return
       }
     }
   }
 
-  private static func number(_ rest: inout ArraySlice<UInt8>) -> UInt64? {
-    var value: UInt64 = 0
-    for shift in stride(from: UInt64(0), to: 64, by: 7) {
-      guard let byte = rest.popFirst() else { return nil }
-      value |= UInt64(byte & 0x7F) << shift
-      if byte < 0x80 { return value }
-    }
-    return nil
-  }
 }

@@ -1,5 +1,3 @@
-internal import FoundationEssentials
-
 /// What a snapshot contains.
 public struct SnapshotContents: Sendable, Codable, Hashable {
   /// The checksum that `etcdctl snapshot status` prints, over all buckets, keys and values.
@@ -60,22 +58,16 @@ extension SnapshotContents {
     }
     isAuthenticationEnabled = entry("auth", "authEnabled") == [1]
     members = (database.buckets.first { $0.name == Array("members".utf8) }?.entries ?? []).compactMap {
-      (try? JSONDecoder().decode(StoredMember.self, from: Data($0.value)))?.member
+      try? Self.storedMember.read(json: $0.value)
     }.sorted { $0.name < $1.name }
+  }
+
+  /// A member as etcd stores it.
+  private static let storedMember = EtcdResponse("a member") {
+    try SnapshotMember(id: EtcdID($0.unsigned(0, "id")), name: $0.text(0, "name"), peerURLs: $0.texts(0, "peerurls"))
   }
 
   private static func number(_ bytes: some Collection<UInt8>) -> Int64? {
     bytes.count == 8 ? bytes.reduce(0) { $0 << 8 | Int64($1) } : nil
-  }
-}
-
-/// A member as etcd stores it.
-private struct StoredMember: Decodable {
-  var member: SnapshotMember
-
-  init(from decoder: any Decoder) throws {
-    let fields = try EtcdGatewayFields(decoder)
-    member = SnapshotMember(
-      id: EtcdID(try fields.unsigned("id")), name: try fields.text("name"), peerURLs: try fields.texts("peerurls"))
   }
 }

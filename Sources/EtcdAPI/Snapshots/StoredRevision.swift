@@ -45,34 +45,23 @@ package struct StoredRevision {
 
   /// A protobuf message, read from its beginning to its end (protobuf.dev, "Encoding").
   package struct Message {
-    private let bytes: UnsafeRawBufferPointer
-    /// How many bytes were read.
-    package private(set) var offset = 0
+    private var rest: Slice<UnsafeRawBufferPointer>
 
     /// Starts before the first field.
-    package init(bytes: UnsafeRawBufferPointer) { self.bytes = bytes }
+    package init(bytes: UnsafeRawBufferPointer) { rest = bytes[...] }
+
+    /// How many bytes were read.
+    package var offset: Int { rest.startIndex }
 
     /// Whether all of it was read.
-    package var isAtEnd: Bool { offset == bytes.count }
+    package var isAtEnd: Bool { rest.isEmpty }
 
-    /// The next number: a field's tag, or its value. Nil if there is none.
-    package mutating func number() -> UInt64? {
-      var value: UInt64 = 0
-      for shift in stride(from: UInt64(0), to: 64, by: 7) {
-        guard offset < bytes.count else { return nil }
-        let byte = bytes[offset]
-        offset += 1
-        value |= UInt64(byte & 0x7F) << shift
-        if byte < 0x80 { return value }
-      }
-      return nil
-    }
+    /// The next varint, a field's tag or its value; nil if there is none.
+    package mutating func number() -> UInt64? { rest.popVarint() }
 
-    /// The next value that has a length; nil if it is cut off.
+    /// The next length-delimited value; nil if it is truncated.
     package mutating func part() -> UnsafeRawBufferPointer? {
-      guard let count = number(), count <= UInt64(bytes.count - offset) else { return nil }
-      defer { offset += Int(count) }
-      return UnsafeRawBufferPointer(rebasing: bytes[offset..<(offset + Int(count))])
+      rest.popLengthDelimited().map { UnsafeRawBufferPointer(rebasing: $0) }
     }
   }
 }

@@ -12,19 +12,10 @@ public struct EtcdID: Sendable, Hashable, Comparable, CustomStringConvertible {
 
   /// Reads an id as etcdctl and etcd's metrics write it, without a sign or prefix; nil for anything else and for 0.
   public init?(hexadecimal text: String) {
-    guard (1...16).contains(text.utf8.count), text.utf8.allSatisfy(Self.isHexadecimal),
+    guard (1...16).contains(text.utf8.count), text.isAlphanumeric(),
       let value = UInt64(text, radix: 16)
     else { return nil }
     self.init(value)
-  }
-
-  private static func isHexadecimal(_ byte: UInt8) -> Bool {
-    switch byte {
-    case UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "a")...UInt8(ascii: "f"),
-      UInt8(ascii: "A")...UInt8(ascii: "F"):
-      true
-    default: false
-    }
   }
 
   /// The smaller number is less: the order of etcd's own member list.

@@ -7,7 +7,7 @@ public final class InProcessCarrier: PluginCarrier {
   /// Who the plugin says it is.
   public let identity: PluginIdentity
   private let instance: PluginInstance
-  private let desk: CallDesk
+  private let pending: PendingCalls
   private let isClosed = Atomic(false)
 
   /// Loads a library and makes an instance.
@@ -37,16 +37,9 @@ public final class InProcessCarrier: PluginCarrier {
     _ file: PluginFile, kind: PluginKind, hostVersion: String, secrets: (any SecretSource)? = nil,
     log: @escaping @Sendable (PluginLogLine) -> Void
   ) async throws(PluginFault) -> InProcessCarrier {
-    let started = await DetachedThread.value { () -> Result<InProcessCarrier, PluginFault> in
-      do throws(PluginFault) {
-        return .success(
-          try InProcessCarrier(file, kind: kind, hostVersion: hostVersion, secrets: secrets, log: log))
-      } catch { return .failure(error) }
+    try await PluginFault.onThread(of: file.name) { () throws(PluginFault) in
+      try InProcessCarrier(file, kind: kind, hostVersion: hostVersion, secrets: secrets, log: log)
     }
-    guard let started else {
-      throw PluginFault(plugin: file.name, .noThreads)
-    }
-    return try started.get()
   }
 
   private init(
@@ -55,9 +48,9 @@ public final class InProcessCarrier: PluginCarrier {
   ) throws(PluginFault) {
     let library = try PluginLibrary(file, hostVersion: hostVersion)
     identity = library.identity
-    let desk = CallDesk(plugin: library.identity.id, canEnd: false)
-    self.desk = desk
-    let questions = SecretQuestions(source: secrets, kind: kind, desk: desk, log: log)
+    let pending = PendingCalls(plugin: library.identity.id, canEnd: false)
+    self.pending = pending
+    let questions = SecretRequests(source: secrets, kind: kind, pending: pending, log: log)
     instance = try PluginInstance(
       of: library, kind: kind, hostVersion: hostVersion,
       secrets: { purpose, subject in
@@ -67,8 +60,8 @@ public final class InProcessCarrier: PluginCarrier {
       }
     ) { event in
       switch event {
-      case .reply(let call, let reply): desk.answer(call, reply)
-      case .fault(let call, let fault): desk.end(fault, call: call)
+      case .reply(let call, let reply): pending.answer(call, reply)
+      case .fault(let call, let fault): pending.end(fault, call: call)
       case .line(let level, let isProgress, let text):
         log(PluginLogLine(level: level, isProgress: isProgress, bytes: text))
       }
@@ -79,22 +72,22 @@ public final class InProcessCarrier: PluginCarrier {
   public func call(
     _ function: String, _ message: PluginMessage, deadline: Duration?
   ) async throws(PluginFault) -> CarriedReply {
-    try await desk.perform(
+    try await pending.perform(
       function, deadline: deadline,
-      CallDesk.Way(
+      PendingCalls.Channel(
         ask: { [instance] in instance.start($0, function, message, deadlineMilliseconds: deadline?.milliseconds ?? 0) },
         cancel: { [instance] call in DetachedThread.start { instance.cancel(call) } },
         end: {}))
   }
 
   /// Asks the plugin nothing more.
-  public func end(_ fault: PluginFault) { desk.end(fault, call: 0) }
+  public func end(_ fault: PluginFault) { pending.end(fault, call: 0) }
 
   /// Ends the instance, once; one with a call under way stays, as nothing can stop it, and one that takes more than two
   /// seconds to end is not waited for.
   public func close() async {
     guard !isClosed.exchange(true, ordering: .relaxed) else { return }
-    desk.end(PluginFault(plugin: identity.id, .closed))
+    pending.end(PluginFault(plugin: identity.id, .closed))
     // Not of the task that closes: one that is cancelled waits all the same.
     await Task { [instance] in
       let (over, signal) = AsyncStream.makeStream(of: Void.self)

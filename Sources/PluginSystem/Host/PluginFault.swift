@@ -82,6 +82,14 @@ public struct PluginFault: Error, Sendable, Codable, Hashable {
     self.said = said
   }
 
+  /// Runs blocking work for a plugin on its own thread.
+  package static func onThread<Value: Sendable>(
+    of plugin: String, _ work: @escaping @Sendable () throws(PluginFault) -> Value
+  ) async throws(PluginFault) -> Value {
+    try await DetachedThread.run(orThrow: PluginFault(plugin: plugin, .noThreads)) { _ throws(PluginFault) in try work()
+    }
+  }
+
   /// Makes the fault of a process that has ended.
   init(plugin: String, _ kind: Kind, said: String?, mayStartPrograms: Bool) {
     self.init(plugin: plugin, kind, said: said)

@@ -41,7 +41,7 @@ public struct CFSSLIssuer: CertIssuer {
     }
     let start = ContinuousClock.now
     var answer = try await ask()
-    for pause in Self.pauses where answer.isForNow && start.duration(to: .now) < .seconds(60) {
+    for pause in Self.pauses where answer.isRetryable && start.duration(to: .now) < .seconds(60) {
       // A cancelled task does not wait.
       guard (try? await Task.sleep(for: .seconds(pause))) != nil else { break }
       answer = try await ask()
@@ -98,16 +98,8 @@ public struct CFSSLIssuer: CertIssuer {
   private static func stoppable<Value: Sendable>(
     _ body: @escaping @Sendable (StopFlag) throws(PluginError) -> Value
   ) async throws(PluginError) -> Value {
-    let stop = StopFlag()
-    let result = await withTaskCancellationHandler {
-      do throws(PluginError) {
-        return Result<Value, PluginError>.success(
-          try await WorkThreads.run { () throws(PluginError) in try body(stop) })
-      } catch { return .failure(error) }
-    } onCancel: {
-      stop.set()
-    }
-    return try result.get()
+    let noThread = PluginError(plugin: ServerSettings.plugin, why: "no thread could be started")
+    return try await DetachedThread.run(orThrow: noThread, body)
   }
 
   /// The error for an answer that is not a certificate.

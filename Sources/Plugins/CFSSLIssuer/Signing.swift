@@ -58,7 +58,7 @@ struct Signing {
       let checked = check(text, request, profile)
       if case .issued = checked { hasIssued = true }
       return (checked, nil)
-    case .refused(_, isAuthentication: true), .failed(.notSent(_, _, _, isLasting: true)):
+    case .refused(_, isAuthentication: true), .failed(.notSent(_, _, _, isPermanent: true)):
       // The same error for every request. Certificates that were already issued must not be lost because of it.
       guard hasIssued else {
         throw PluginError(plugin: ServerSettings.plugin, why: words.why, fix: words.fix, setting: words.setting)

@@ -27,9 +27,9 @@ struct SigningServer {
     case failed(Exchange)
 
     /// Whether the same call may have another result in a moment.
-    var isForNow: Bool {
+    var isRetryable: Bool {
       switch self {
-      case .unavailable, .failed(.notSent(_, _, _, isLasting: false)), .failed(.lost): true
+      case .unavailable, .failed(.notSent(_, _, _, isPermanent: false)), .failed(.lost): true
       case .certificate, .refused, .failed: false
       }
     }
@@ -87,8 +87,8 @@ struct SigningServer {
       var errors: [Failure]?
     }
     guard let reply = try? JSONDecoder().decode(Reply.self, from: Data(body)) else {
-      let isForNow = status == 429 || (500...599).contains(status)
-      return isForNow
+      let isRetryable = status == 429 || (500...599).contains(status)
+      return isRetryable
         ? .unavailable(why: "the HTTP status \(status)")
         : .refused(why: "it answers with the HTTP status \(status), and not like cfssl", isAuthentication: false)
     }

@@ -17,15 +17,8 @@ struct RequestFolder {
   /// The name of a request's files: `infra0-server` for `infra0/server`; nil if it cannot be a file name.
   static func name(of id: String) -> String? {
     let name = id.split(separator: "/", omittingEmptySubsequences: false).joined(separator: "-")
-    let isSafe = name.utf8.allSatisfy { byte in
-      switch byte {
-      case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"),
-        UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "-"), UInt8(ascii: "_"), UInt8(ascii: "."):
-        true
-      default: false
-      }
-    }
-    return isSafe && (1...200).contains(name.utf8.count) && !name.hasPrefix(".") && !name.hasPrefix("-") ? name : nil
+    return name.isAlphanumeric(or: "-_.") && (1...200).contains(name.utf8.count) && !name.hasPrefix(".")
+      && !name.hasPrefix("-") ? name : nil
   }
 
   /// Creates the folder if it is missing.

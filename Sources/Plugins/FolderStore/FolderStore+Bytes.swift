@@ -43,13 +43,12 @@ extension FolderStore {
     var buffer = [UInt8](repeating: 0, count: 256 << 10)
     var left = limit
     while left > 0 {
-      if stop.isSet { throw .cancelled(path) }
       let wanted = Int(min(Int64(buffer.count), left))
-      switch buffer.withUnsafeMutableBytes({ source.read(into: .init(rebasing: $0[..<wanted])) }) {
+      switch buffer.withUnsafeMutableBytes({ source.read(into: .init(rebasing: $0[..<wanted])) { stop.isSet } }) {
       case .moved(let count):
         left -= Int64(count)
         guard try take(buffer[..<count]) else { return }
-      case .wouldBlock: awaitReady(descriptor, POLLIN)
+      case .wouldBlock, .failed(ECANCELED): throw .cancelled(path)
       case .ended: return
       case .failed(let number): throw failure("cannot read what \(path) is to have", number, fix: "check the disk")
       }
@@ -59,24 +58,9 @@ extension FolderStore {
   static func write(
     _ bytes: ArraySlice<UInt8>, to descriptor: Int32, _ path: String, _ stop: StopFlag
   ) throws(SnapshotStoreError) {
-    let target = DescriptorIO(descriptor)
-    var rest = bytes
-    while !rest.isEmpty {
-      if stop.isSet { throw .cancelled(path) }
-      switch rest.withUnsafeBytes({ target.write($0) }) {
-      case .moved(let count): rest = rest.dropFirst(count)
-      case .wouldBlock: awaitReady(descriptor, POLLOUT)
-      case .ended: throw failure("\(path) was not copied", EPIPE, fix: "")
-      case .failed(let number):
-        throw failure("\(path) was not copied", number, fix: "check the space there")
-      }
-    }
-  }
-
-  /// Waits a moment until a descriptor is ready.
-  private static func awaitReady(_ descriptor: Int32, _ events: Int32) {
-    var wish = pollfd(fd: descriptor, events: Int16(events), revents: 0)
-    poll(&wish, 1, 200)
+    guard let code = bytes.withUnsafeBytes({ DescriptorIO(descriptor).write(all: $0) { stop.isSet } }) else { return }
+    if code == ECANCELED { throw .cancelled(path) }
+    throw failure("\(path) was not copied", code, fix: code == EPIPE ? "" : "check the space there")
   }
 
   static func failure(_ what: String, _ number: Int32, fix: String) -> SnapshotStoreError {

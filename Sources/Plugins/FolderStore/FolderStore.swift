@@ -35,14 +35,19 @@ public struct FolderStore: SnapshotStore {
         throw SnapshotStoreError(
           .file, what: "cannot read the folder \(folder)", why: String(cString: strerror(errno)), fix: "check the path")
       }
-      return names.compactMap { name in
+      var files: [StoredFile] = []
+      for name in names where StoredFile.isName(name) {
         let path = path(of: name)
         var status = stat()
-        guard StoredFile.isName(name), stat(path, &status) == 0, status.st_mode & S_IFMT == S_IFREG else { return nil }
+        guard stat(path, &status) == 0 else {
+          if errno == ENOENT { continue }
+          throw Self.failure("cannot look at \(path)", errno, fix: "check the permissions of the folder")
+        }
         let isPartial = name.hasSuffix(PartialFile.suffix)
-        guard !isPartial || PartialFile.isAbandoned(path) else { return nil }
-        return StoredFile(name: name, address: path, bytes: Int64(status.st_size), isLeftover: isPartial)
+        guard status.st_mode & S_IFMT == S_IFREG, !isPartial || PartialFile.isAbandoned(path) else { continue }
+        files.append(StoredFile(name: name, address: path, bytes: Int64(status.st_size), isLeftover: isPartial))
       }
+      return files
     }
   }
 
@@ -51,7 +56,7 @@ public struct FolderStore: SnapshotStore {
   public func put(_ request: PutRequest) async throws(SnapshotStoreError) -> StoredFile {
     let path = try checked(request.name)
     return try await DetachedThread.run(orThrow: SnapshotStoreError.noThread) { stop throws(SnapshotStoreError) in
-      makeFolder()
+      OperatorFiles.makeFolders(folder)
       let file: PartialFile
       do throws(RunFailure) { file = try PartialFile(path) } catch { throw Self.error(error) }
       let bytes: Int64
@@ -111,12 +116,4 @@ public struct FolderStore: SnapshotStore {
 
   private func path(of name: String) -> String { (folder == "/" ? "" : folder) + "/" + name }
 
-  /// Creates the folder and its missing parents, for this user only.
-  private func makeFolder() {
-    var made = folder.hasPrefix("/") ? "" : "."
-    for part in folder.split(separator: "/") {
-      made += "/" + part
-      mkdir(made, 0o700)
-    }
-  }
 }

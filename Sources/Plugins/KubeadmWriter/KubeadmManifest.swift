@@ -14,7 +14,7 @@ struct KubeadmManifest {
     guard let token = member.token, !findings.contains(where: { $0.severity == .error }),
       let place = text.firstRange(of: KubeadmRun.token)
     else { return nil }
-    return text.replacingCharacters(in: place, with: token)
+    return text[..<place.lowerBound] + token + text[place.upperBound...]
   }
 
   /// What rules out using it, or is worth knowing.
@@ -28,7 +28,7 @@ struct KubeadmManifest {
       ]
     }
     let lost = missingFlags
-    guard lost.isEmpty, text.components(around: KubeadmRun.token) == 2 else {
+    guard lost.isEmpty, text.ranges(of: KubeadmRun.token).count == 1 else {
       let names = lost.isEmpty ? "the token once" : lost.map { "--\($0)" }.joined(separator: ", ")
       return [
         finding(
@@ -71,34 +71,12 @@ struct KubeadmManifest {
 
   /// Whether YAML contains the token unchanged, without quotes.
   static func isPlain(_ token: String) -> Bool {
-    token.utf8.count <= 200
-      && token.utf8.allSatisfy { byte in
-        (UInt8(ascii: "a")...UInt8(ascii: "z")).contains(byte) || (UInt8(ascii: "A")...UInt8(ascii: "Z")).contains(byte)
-          || (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(byte) || byte == UInt8(ascii: "-")
-      } && !token.isEmpty
+    (1...200).contains(token.utf8.count) && token.isAlphanumeric(or: "-")
   }
 
   private func finding(
     _ severity: Finding.Severity, _ code: String, _ what: String, why: String, fix: String
   ) -> Finding {
     Finding(severity, code: code, host: member.host.name, what: what, why: why, fix: fix)
-  }
-}
-
-extension String {
-  /// The number of parts that a separator splits this text into.
-  fileprivate func components(around text: String) -> Int {
-    var count = 1
-    var rest = self[...]
-    while let range = rest.firstRange(of: text) {
-      count += 1
-      rest = rest[range.upperBound...]
-    }
-    return count
-  }
-
-  /// A copy with the given range replaced.
-  fileprivate func replacingCharacters(in range: Range<String.Index>, with text: String) -> String {
-    String(self[..<range.lowerBound]) + text + String(self[range.upperBound...])
   }
 }

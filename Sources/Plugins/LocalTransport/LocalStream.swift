@@ -10,13 +10,10 @@ enum LocalStream {
   /// Connects; on the calling thread, which waits.
   ///
   /// - Returns: A connected, blocking socket.
-  static func connect(_ host: String, _ port: UInt16, name: String, stop: CallStop) -> Result<Int32, TransportError> {
-    let address = host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)"
+  static func connect(to target: StreamTarget, name: String, stop: CallStop) -> Result<Int32, TransportError> {
+    let (host, port, address) = target.parts
     func unreachable(_ why: String) -> Result<Int32, TransportError> {
-      .failure(
-        TransportError(
-          .streamTargetUnreachable, host: name, why: "\(name) cannot connect to \(address): \(why)",
-          fix: "check whether something listens there: ss -ltn"))
+      .failure(.streamUnreachable(host: name, address: address, reason: why))
     }
     var hints = addrinfo()
     hints.ai_flags = AI_NUMERICSERV
@@ -41,7 +38,7 @@ enum LocalStream {
   private struct Failure: Error { var code: Int32 }
 
   private static func connect(_ address: addrinfo, _ stop: CallStop) -> Result<Int32, Failure> {
-    let type = Int32(SOCK_STREAM.rawValue) | Int32(SOCK_CLOEXEC.rawValue) | Int32(SOCK_NONBLOCK.rawValue)
+    let type = FileDescriptors.streamSocket | Int32(SOCK_NONBLOCK.rawValue)
     let descriptor = socket(address.ai_family, type, 0)
     guard descriptor >= 0 else { return .failure(Failure(code: errno)) }
     var error: Int32 = 0

@@ -57,11 +57,8 @@ public final class LocalTransport: Transport {
 
   /// Connects to an address.
   public func stream(to target: StreamTarget, on connection: ConnectionHandle) async throws(TransportError) -> Int32 {
-    guard case .tcp(let host, let port) = target else {
-      throw TransportError(.unsupported, host: "", why: "the transport local opens streams to TCP addresses only")
-    }
-    return try await connections.call(on: connection) { _, name, stop in
-      LocalStream.connect(host, port, name: name, stop: stop)
+    try await connections.call(on: connection) { _, name, stop in
+      LocalStream.connect(to: target, name: name, stop: stop)
     }
   }
 
@@ -79,8 +76,5 @@ public final class LocalTransport: Transport {
   /// How many calls are under way.
   var callCount: Int { connections.callCount }
 
-  private static var user: String {
-    guard let entry = getpwuid(geteuid()), let name = entry.pointee.pw_name else { return "\(geteuid())" }
-    return String(cString: name)
-  }
+  private static var user: String { UserAccount(geteuid())?.name ?? "\(geteuid())" }
 }

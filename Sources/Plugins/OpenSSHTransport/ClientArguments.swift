@@ -34,7 +34,7 @@ struct ClientArguments: Sendable {
   ///
   /// - Parameters:
   ///   - files: The files of the settings.
-  ///   - asks: Whether ``PassphraseQuestions`` answers what ssh asks; it asks for no passwords even then.
+  ///   - asks: Whether ``PassphrasePrompts`` answers what ssh asks; it asks for no passwords even then.
   static func configuration(_ files: ClientFiles, asks: Bool) -> String {
     let own: [String] =
       files.configuration == "none"
@@ -56,13 +56,11 @@ struct ClientArguments: Sendable {
   private var target: [String] { ["-F", configuration] + login + ["--", endpoint.host] }
 
   /// The arguments after `ssh` with which a user logs in by hand in the same way.
-  var byHand: String {
+  var manualLogin: String {
     ((settings.configFile.map { ["-F", $0] } ?? []) + login + [endpoint.host]).map { word in
-      word.utf8.allSatisfy { Self.plain.contains($0) } ? word : ShellWord.quoted(word)
+      word.isAlphanumeric(or: "_-./:=@,+") ? word : ShellWord.quoted(word)
     }.joined(separator: " ")
   }
-
-  private static let plain = Set("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-./:=@,+".utf8)
 
   private var login: [String] {
     var words = settings.options.flatMap { ["-o", $0] }
@@ -93,7 +91,7 @@ struct ClientArguments: Sendable {
       "-o",
       "ControlPersist=no", "-o", "LogLevel=INFO", "-o", "ClearAllForwardings=yes", "-o", "Tunnel=no", "-o",
       "RemoteCommand=none", "-o", "ConnectTimeout=\(Int(max(1, seconds.rounded(.up))))", "-o",
-      "ServerAliveInterval=\(settings.keepAlive)", "-o", "ServerAliveCountMax=3",
+      "ServerAliveInterval=\(settings.timeouts.keepAlive)", "-o", "ServerAliveCountMax=3",
     ] + target
   }
 

@@ -11,7 +11,7 @@ final class MasterConnection: Sendable {
   /// The login name, as ssh has it.
   let user: String
   /// Limits the commands that run at once.
-  let turns = CallTurns()
+  let turns = SessionSlots()
   /// The rights that commands run with.
   let elevation: Elevation
   private let name: String
@@ -37,9 +37,9 @@ final class MasterConnection: Sendable {
   ///   - elevation: The rights that commands will run with, given the login name.
   static func open(
     _ client: ClientArguments, name: String, seconds: Double, stop: CallStop,
-    questions: PassphraseQuestions?, elevation: (String) -> Elevation
+    questions: PassphrasePrompts?, elevation: (String) -> Elevation
   ) -> Result<MasterConnection, TransportError> {
-    let deadline = ClientRun.moment(in: seconds)
+    let deadline = Uptime.after(seconds)
     func failure(_ failure: ClientRun.Failure, _ address: String) -> TransportError {
       switch failure {
       case .notStarted(let why):
@@ -47,11 +47,7 @@ final class MasterConnection: Sendable {
           .unsupported, host: name, why: why, fix: "install OpenSSH's client (apt-get install openssh-client)")
       case .stopped(let reason): return reason
       case .timedOut:
-        let text = seconds == seconds.rounded() ? "\(Int(seconds))" : "\(seconds)"
-        return TransportError(
-          .unreachable, host: name, why: "\(address) did not answer within \(text) seconds",
-          fix: "check that the host is up, and that no firewall drops the connection; `connectTimeout` sets the time"
-        )
+        return .connectTimedOut(host: name, address: address, seconds: seconds)
       }
     }
     let identity: ClientIdentity
@@ -65,7 +61,7 @@ final class MasterConnection: Sendable {
             fix:
               "correct ssh_config (`configFile`) or `options`; ssh -G \(client.endpoint.host) shows what is in effect"))
       }
-      told.byHand = client.byHand
+      told.manualLogin = client.manualLogin
       if let file = client.knownHosts { told.knownHosts = file }
       identity = told
     }
@@ -82,7 +78,7 @@ final class MasterConnection: Sendable {
     switch ClientRun.run(client.master(seconds: seconds), stop: stop, until: deadline, questions: questions) {
     case .success(let run) where run.status.isSuccess: return .success(master)
     case .success(let run):
-      let told = ClientWords(master.logText(from: 0) + "\n" + run.errors).error(host: name, identity: identity)
+      let told = ClientMessages(master.logText(from: 0) + "\n" + run.errors).error(host: name, identity: identity)
       error = told.code == .authenticationFailed ? questions?.failure(host: name) ?? told : told
     case .failure(let reason): error = failure(reason, identity.address)
     }
@@ -92,24 +88,15 @@ final class MasterConnection: Sendable {
 
   /// Whether the connection is there.
   var isAlive: Bool {
-    let descriptor = socket(AF_UNIX, Int32(SOCK_STREAM.rawValue) | Int32(SOCK_CLOEXEC.rawValue), 0)
+    let descriptor = socket(AF_UNIX, FileDescriptors.streamSocket, 0)
     guard descriptor >= 0 else { return true }
     defer { close(descriptor) }
-    var address = sockaddr_un()
-    address.sun_family = sa_family_t(AF_UNIX)
-    withUnsafeMutableBytes(of: &address.sun_path) { field in
-      field.copyBytes(from: client.socket.utf8.prefix(field.count - 1))
-    }
-    return withUnsafePointer(to: &address) {
-      $0.withMemoryRebound(to: sockaddr.self, capacity: 1) {
-        connect(descriptor, $0, socklen_t(MemoryLayout<sockaddr_un>.size)) == 0
-      }
-    }
+    return FileDescriptors.connect(descriptor, to: client.socket)
   }
 
   /// The error for everything on a connection that no longer exists.
   var loss: TransportError {
-    let said = ClientWords(logText(from: 0)).lastLine
+    let said = ClientMessages(logText(from: 0)).lastLine
     return TransportError(
       .connectionLost, host: name,
       why: "the connection to \(name) (\(client.endpoint.host)) was lost" + (said.isEmpty ? "" : ": \(said)"),
@@ -133,16 +120,8 @@ final class MasterConnection: Sendable {
     let descriptor = Glibc.open(client.log, O_RDONLY | O_CLOEXEC)
     guard descriptor >= 0 else { return "" }
     defer { close(descriptor) }
-    let length = Int(lseek(descriptor, 0, SEEK_END))
-    lseek(descriptor, off_t(max(offset, length - 65_536)), SEEK_SET)
-    var bytes = [UInt8](repeating: 0, count: 65_536)
-    var count = 0
-    while count < bytes.count {
-      let more = bytes.withUnsafeMutableBytes { read(descriptor, $0.baseAddress.map { $0 + count }, $0.count - count) }
-      guard more > 0 else { break }
-      count += more
-    }
-    return String(decoding: bytes[..<count], as: UTF8.self)
+    let bytes = FileDescriptors.read(65_536, from: descriptor, at: max(offset, logLength - 65_536))
+    return String(decoding: bytes ?? [], as: UTF8.self)
   }
 
   /// Ends the connection, and waits until the master is gone. Blocks, for some seconds at most; may be called twice.
@@ -178,7 +157,7 @@ struct ClientIdentity: Sendable, Hashable {
   /// The file that a new host key belongs in.
   var knownHosts = "~/.ssh/known_hosts"
   /// The arguments after `ssh` for a login by hand.
-  var byHand: String
+  var manualLogin: String
 
   /// Reads what `ssh -G` printed; nil when one of the three is missing.
   init?(_ text: String) {
@@ -195,7 +174,7 @@ struct ClientIdentity: Sendable, Hashable {
     if let file = values["userknownhostsfile"]?.split(separator: " ").first, file.first == "/" || file.first == "~" {
       knownHosts = String(file)
     }
-    byHand = (port == "22" ? "" : "-p \(port) ") + "\(user)@\(host)"
+    manualLogin = (port == "22" ? "" : "-p \(port) ") + "\(user)@\(host)"
   }
 
   /// The command that prints a host's key.

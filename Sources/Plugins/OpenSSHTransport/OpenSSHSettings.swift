@@ -17,46 +17,35 @@ struct OpenSSHSettings: Sendable {
   var options: [String] = []
   /// Whether commands run as root by sudo.
   var becomesRoot = false
-  /// The time for connecting and logging in, in seconds; nil: what the caller says.
-  var connectTimeout: Double?
-  /// Seconds of silence after which the host is asked for a sign of life; 0: never.
-  var keepAlive = 15
+  /// The connect timeout and the keepalive interval.
+  let timeouts: SSHTimeouts
 
   /// The keys, for the reference page.
-  static let schema = SchemaObject([
-    SchemaKey(
-      "user", .string(form: "login name"), default: "what ssh_config says",
-      "The user to log in as, unless a host has its own `ssh.user`."),
-    SchemaKey(
-      "port", .integer(minimum: 1, maximum: 65_535), default: "what ssh_config says",
-      "The port of hosts whose `ssh.port` is 22 or unset."),
-    SchemaKey(
-      "identityFile", .string(form: "path"), default: "what ssh_config says",
-      "The private key, of any kind that ssh supports; an agent may hold it. If it is set, no other keys are offered "
-        + "but those that ssh_config names for the host."),
-    SchemaKey(
-      "configFile", .string(form: "path"), default: "~/.ssh/config and /etc/ssh/ssh_config",
-      "The ssh_config file that is read instead of the usual ones; `none` reads none. All of it counts: ProxyJump, "
-        + "certificates, Match."),
-    SchemaKey(
-      "knownHosts", .string(form: "path"), default: "what ssh_config says",
-      "The file of known host keys, for jump hosts too. If it is set, no other file is read."),
-    SchemaKey(
-      "options", .list(of: .string(form: "Keyword=value")),
-      example: "[ProxyJump=bastion, Ciphers=aes256-gcm@openssh.com]",
-      "Options of ssh_config(5), for those without a key here. Options that run a command or weaken the check of host "
-        + "keys are refused; you can put the former into your own ssh_config."),
-    SchemaKey(
-      "become", .oneOf(["none", "sudo"]), default: "none",
-      "How commands become root. `sudo` needs a password only if the host's sudo asks for one; it is never part of the "
-        + "configuration (--ask-become-pass, --become-pass-fd)."),
-    SchemaKey(
-      "connectTimeout", .duration, default: "10s", "How long connecting and logging in may take, for each host."),
-    SchemaKey(
-      "keepalive", .duration, default: "15s",
-      "After this long without an answer, the host is asked for a sign of life; after three times as long, the "
-        + "connection counts as lost. 0 turns this off."),
-  ])
+  static let schema = SchemaObject(
+    [
+      SchemaKey(
+        "user", .string(form: "login name"), default: "what ssh_config says",
+        "The user to log in as, unless a host has its own `ssh.user`."),
+      SchemaKey(
+        "port", .integer(minimum: 1, maximum: 65_535), default: "what ssh_config says",
+        "The port of hosts whose `ssh.port` is 22 or unset."),
+      SchemaKey(
+        "identityFile", .string(form: "path"), default: "what ssh_config says",
+        "The private key, of any kind that ssh supports; an agent may hold it. If it is set, no other keys are offered "
+          + "but those that ssh_config names for the host."),
+      SchemaKey(
+        "configFile", .string(form: "path"), default: "~/.ssh/config and /etc/ssh/ssh_config",
+        "The ssh_config file that is read instead of the usual ones; `none` reads none. All of it counts: ProxyJump, "
+          + "certificates, Match."),
+      SchemaKey(
+        "knownHosts", .string(form: "path"), default: "what ssh_config says",
+        "The file of known host keys, for jump hosts too. If it is set, no other file is read."),
+      SchemaKey(
+        "options", .list(of: .string(form: "Keyword=value")),
+        example: "[ProxyJump=bastion, Ciphers=aes256-gcm@openssh.com]",
+        "Options of ssh_config(5), for those without a key here. Options that run a command or weaken the check of host "
+          + "keys are refused; you can put the former into your own ssh_config."),
+    ] + SSHTimeouts.keys)
 
   /// The options that are allowed under `options`: none of them runs a program, loads a library, opens a forwarding,
   /// or changes what this transport relies on (checked host keys, one master connection, no prompts).
@@ -83,18 +72,9 @@ struct OpenSSHSettings: Sendable {
     knownHosts = value["knownHosts"].string.map { OperatorPath.resolved($0, from: baseFolder) }
     options = (value["options"].list ?? []).compactMap(\.string)
     becomesRoot = value["become"].string == "sudo"
-    connectTimeout = value["connectTimeout"].integer.map(Double.init)
-    keepAlive = value["keepalive"].integer ?? 15
+    timeouts = try SSHTimeouts(value, plugin: "openssh")
     if let user, user.isEmpty || user.hasPrefix("-") || user.unicodeScalars.contains(where: { $0.value <= 32 }) {
       throw PluginError(plugin: "openssh", why: "`\(user)` is not a login name", setting: "user")
-    }
-    if let timeout = connectTimeout, timeout < 1 {
-      throw PluginError(
-        plugin: "openssh", why: "the time for connecting must be more than 0", fix: "write a time such as 15s",
-        setting: "connectTimeout")
-    }
-    if keepAlive < 0 || keepAlive > 86_400 {
-      throw PluginError(plugin: "openssh", why: "keepalive is a time from 0s to 24h", setting: "keepalive")
     }
     for (name, path) in [
       ("identityFile", identityFile), ("configFile", configFile), ("knownHosts", knownHosts),
@@ -114,7 +94,7 @@ struct OpenSSHSettings: Sendable {
   private static func check(_ option: String, at setting: String) throws(PluginError) {
     let keyword = option.prefix { $0 != "=" }
     guard keyword.utf8.count < option.utf8.count, !keyword.isEmpty,
-      keyword.utf8.allSatisfy({ (65...90).contains($0) || (97...122).contains($0) || (48...57).contains($0) }),
+      keyword.isAlphanumeric(),
       !option.unicodeScalars.contains(where: { $0.value < 32 })
     else {
       throw PluginError(

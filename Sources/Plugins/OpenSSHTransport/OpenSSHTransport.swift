@@ -47,10 +47,10 @@ public final class OpenSSHTransport: Transport {
   public func open(_ request: OpenRequest) async throws(TransportError) -> OpenReply {
     let client = try client(for: request)
     guard let stop = CallStop() else { throw .noDescriptors(host: request.name) }
-    let seconds = request.timeoutSeconds ?? settings.connectTimeout ?? 10
+    let seconds = request.timeoutSeconds ?? settings.timeouts.connect ?? 10
     let (becomesRoot, secrets) = (settings.becomesRoot, context.secrets)
     let questions = state.withLock(\.script).flatMap {
-      PassphraseQuestions(place: client.socket, script: $0, secrets: secrets)
+      PassphrasePrompts(place: client.socket, script: $0, secrets: secrets)
     }
     let opened = await stop.call(host: request.name) {
       MasterConnection.open(
@@ -64,7 +64,7 @@ public final class OpenSSHTransport: Transport {
     let handle = connections.add(master, name: request.name)
     if state.withLock({ $0.isShutDown }) {
       await close(handle)
-      throw closed(request.name)
+      throw .closed(host: request.name)
     }
     return OpenReply(connection: handle, user: master.user)
   }
@@ -72,10 +72,10 @@ public final class OpenSSHTransport: Transport {
   /// The arguments for a host; makes the runtime folder when there is none yet.
   private func client(for request: OpenRequest) throws(TransportError) -> ClientArguments {
     let client = state.withLock { state -> Result<ClientArguments, TransportError> in
-      if state.isShutDown { return .failure(closed(request.name)) }
+      if state.isShutDown { return .failure(.closed(host: request.name)) }
       if state.folder == nil { state.folder = RuntimeFolder() }
       if state.configuration == nil {
-        state.script = state.folder?.write(PassphraseQuestions.script, to: "ask", mode: 0o700)
+        state.script = state.folder?.write(PassphrasePrompts.script, to: "ask", mode: 0o700)
         if let script = state.script, access(script, X_OK) != 0 { state.script = nil }
         let files: ClientFiles
         switch ClientFiles.place(settings, in: state.folder) {
@@ -106,7 +106,7 @@ public final class OpenSSHTransport: Transport {
   /// Runs a command.
   public func run(_ request: RunRequest, on connection: ConnectionHandle) async throws(TransportError) -> RunReply {
     let (master, name) = try connections.find(connection)
-    let deadline = request.timeoutSeconds.map { ClientRun.moment(in: $0) }
+    let deadline = request.timeoutSeconds.map { Uptime.after($0) }
     try await takeTurn(master, request, deadline, name)
     defer { master.turns.give() }
     return try await master.elevation.run(request, host: name, user: master.user) {
@@ -120,33 +120,26 @@ public final class OpenSSHTransport: Transport {
   ) async throws(TransportError) {
     // If sshd allows only one session, the run's lock has it, and the other commands would wait until the run ends.
     let most = master.turns.limit == 1 ? 30 : nil as Double?
-    switch await master.turns.take(seconds: [Self.left(deadline), most].compactMap { $0 }.min(), isFirst: isFirst) {
+    switch await master.turns.take(
+      seconds: [deadline.map(Uptime.seconds), most].compactMap { $0 }.min(), isFirst: isFirst)
+    {
     case .granted: return
-    case .cancelled: throw TransportError(.cancelled, host: name, why: "the call to \(name) was cancelled")
-    case .closed: throw closed(name)
-    case .timedOut where master.turns.limit < CallTurns.most:
+    case .cancelled: throw .cancelled(host: name)
+    case .closed: throw .closed(host: name)
+    case .timedOut where master.turns.limit < SessionSlots.most:
       throw .sessionsTaken(host: name, count: master.turns.limit)
-    case .timedOut:
-      throw TransportError(
-        .timedOut, host: name,
-        why: "the command on \(name) did not end within \(Int(request.timeoutSeconds ?? 0)) seconds")
+    case .timedOut: throw .timedOut(request, host: name)
     }
-  }
-
-  private static func left(_ deadline: UInt64?) -> Double? {
-    guard let deadline else { return nil }
-    let now = ClientRun.now
-    return deadline > now ? Double(deadline - now) / 1e9 : 0
   }
 
   /// Runs the command once in a form. If sshd had no free session, nothing was read, and the command is tried again.
   private func attempt(
     _ request: RunRequest, _ way: Elevation.Attempt, _ deadline: UInt64?, on connection: ConnectionHandle
   ) async throws(TransportError) -> CommandProcess.Ending {
-    var patience = 0.01
+    var backoff = 0.01
     while true {
       var limited = request
-      limited.timeoutSeconds = Self.left(deadline)
+      limited.timeoutSeconds = deadline.map(Uptime.seconds)
       let (master, name) = try connections.find(connection)
       let ending = try await connections.call(on: connection) { [limited] master, name, stop in
         CommandProcess(
@@ -155,11 +148,7 @@ public final class OpenSSHTransport: Transport {
           user: master.user, stop: stop
         ).run().mapError { error in
           // The error names the whole time limit, not what was left of it.
-          var error = error
-          if error.code == .timedOut {
-            error.why = "the command on \(name) did not end within \(Int(request.timeoutSeconds ?? 0)) seconds"
-          }
-          return error
+          error.code == .timedOut ? .timedOut(request, host: name) : error
         }
       }
       switch ending {
@@ -177,18 +166,18 @@ public final class OpenSSHTransport: Transport {
         guard said.contains("Session open refused by peer") else { return ending }
         // sshd frees a session a moment after its channel closes, or once an abandoned command has ended. So only a
         // refusal that persists shows how many sessions it allows.
-        if patience > 0.3, master.turns.sessionWasRefused() {
-          context.log("\(name): sshd allows fewer than \(CallTurns.most) sessions at once (MaxSessions)")
+        if backoff > 0.3, master.turns.sessionWasRefused() {
+          context.log("\(name): sshd allows fewer than \(SessionSlots.most) sessions at once (MaxSessions)")
           master.turns.give()
           try await takeTurnBack(master, request, deadline, name)
         } else {
-          guard patience < 2 else {
+          guard backoff < 2 else {
             throw TransportError(
               .commandNotStarted, host: name, why: "the host does not let \(master.user) open a session",
               fix: "check MaxSessions in the host's sshd_config, and its log")
           }
-          try? await Task.sleep(for: .seconds(patience))
-          patience *= 2
+          try? await Task.sleep(for: .seconds(backoff))
+          backoff *= 2
         }
       default: return ending
       }
@@ -212,44 +201,29 @@ public final class OpenSSHTransport: Transport {
 
   /// Opens a stream, through the master or, if sshd does not forward, through a program on the host.
   public func stream(to target: StreamTarget, on connection: ConnectionHandle) async throws(TransportError) -> Int32 {
-    guard case .tcp(let host, let port) = target else {
-      throw TransportError(.unsupported, host: "", why: "the transport openssh opens streams to TCP addresses only")
-    }
+
     let (master, name) = try connections.find(connection)
-    let address = host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)"
+    let address = target.parts.address
     if !master.forwardingIsRefused {
       let begin = master.logLength
       let outcome = try await connections.call(on: connection) { master, name, stop in
-        StreamCarrier.open(master.client.stream(to: address), name: name, address: address, stop: stop)
+        StreamPump.open(master.client.stream(to: address), name: name, address: address, stop: stop)
       }
       guard case .refused(let said) = outcome else {
         if case .connected(let descriptor) = outcome { return descriptor }
-        throw closed(name)
+        throw .closed(host: name)
       }
       if !master.isAlive { throw master.loss }
-      let words = ClientWords(master.logText(from: begin))
+      let words = ClientMessages(master.logText(from: begin))
       guard let reason = words.refusal, reason.contains("prohibited") else {
-        throw unreachable(name, address, words.refusal ?? ClientWords(said).lastLine)
+        throw .streamUnreachable(host: name, address: address, reason: words.refusal ?? ClientMessages(said).lastLine)
       }
       master.forwardingIsRefused = true
     }
-    let outcome = try await StreamRelay.open(to: host, port: port, host: name) { request async throws(TransportError) in
+    return try await StreamRelay.open(to: target, host: name, log: context.log) {
+      request async throws(TransportError) in
       try await self.run(request, on: connection)
     }
-    switch outcome {
-    case .connected(let descriptor):
-      context.log("\(name): sshd does not forward connections; a program there relays to \(address)")
-      return descriptor
-    case .noProgram: throw .forwardingRefused(host: name, place: name, address: address, relayIsMissing: true)
-    case .unreachable(let said): throw unreachable(name, address, said)
-    }
-  }
-
-  private func unreachable(_ name: String, _ address: String, _ reason: String) -> TransportError {
-    TransportError(
-      .streamTargetUnreachable, host: name,
-      why: "\(name) cannot connect to \(address)" + (reason.isEmpty ? "" : ": \(reason)"),
-      fix: "check on the host whether something listens there: ss -ltn")
   }
 
   // MARK: The end
@@ -275,7 +249,4 @@ public final class OpenSSHTransport: Transport {
   /// Where the control sockets are; nil before the first connection and after the end.
   var runtimeFolder: String? { state.withLock { $0.folder?.path } }
 
-  private func closed(_ name: String) -> TransportError {
-    TransportError(.connectionLost, host: name, why: "the connection to \(name) was closed")
-  }
 }

@@ -22,11 +22,7 @@ final class RuntimeFolder: Sendable {
 
   /// If ssh uses a jump host, it gives the path to a shell without quotes.
   private static func isUsable(_ place: String) -> Bool {
-    place.hasPrefix("/") && place.utf8.count <= 48
-      && place.utf8.allSatisfy { byte in
-        (97...122).contains(byte) || (65...90).contains(byte) || (47...57).contains(byte)
-          || [UInt8(ascii: "_"), UInt8(ascii: "."), UInt8(ascii: "-")].contains(byte)
-      }
+    place.hasPrefix("/") && place.utf8.count <= 48 && place.isAlphanumeric(or: "/_.-")
   }
 
   /// Writes a file that only this user can read.
@@ -38,9 +34,7 @@ final class RuntimeFolder: Sendable {
     let descriptor = open(file, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, mode)
     guard descriptor >= 0 else { return nil }
     defer { close(descriptor) }
-    let bytes = Array(text.utf8)
-    let count = bytes.withUnsafeBytes { Glibc.write(descriptor, $0.baseAddress, $0.count) }
-    return count == bytes.count ? file : nil
+    return Array(text.utf8).withUnsafeBytes { FileDescriptors.write(all: $0, to: descriptor) } ? file : nil
   }
 
   /// Makes a link to a file.

@@ -7,8 +7,11 @@ struct AWSEnvironment: Sendable {
   let variable: @Sendable (String) -> String?
   let fetchedKeys = CredentialProcess.Cache()
 
-  /// This process's own.
-  static let own = AWSEnvironment { name in getenv(name).map { String(cString: $0) }.flatMap { $0.isEmpty ? nil : $0 } }
+  /// This process's environment. Each store gets its own value, so that clusters do not wait for each other's
+  /// `credential_process`.
+  static var own: AWSEnvironment {
+    AWSEnvironment { name in getenv(name).map { String(cString: $0) }.flatMap { $0.isEmpty ? nil : $0 } }
+  }
 
   /// Reads a profile from both files.
   ///

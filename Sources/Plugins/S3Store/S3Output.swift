@@ -36,33 +36,15 @@ final class S3Output {
       collected.append(contentsOf: bytes)
       count += Int64(bytes.count)
       return true
-    case .descriptor(let descriptor): return write(bytes, to: descriptor)
-    }
-  }
-
-  private func write(_ bytes: UnsafeRawBufferPointer, to descriptor: Int32) -> Bool {
-    let target = DescriptorIO(descriptor)
-    var rest = bytes[...]
-    while !rest.isEmpty {
-      if stop.isSet { return false }
-      switch target.write(UnsafeRawBufferPointer(rebasing: rest)) {
-      case .moved(let written):
-        rest = rest.dropFirst(written)
-        count += Int64(written)
-      case .wouldBlock:
-        var wish = pollfd(fd: descriptor, events: Int16(POLLOUT), revents: 0)
-        poll(&wish, 1, 200)
-      case .ended: return refuse(EPIPE)
-      case .failed(let number): return refuse(number)
+    case .descriptor(let descriptor):
+      guard let code = DescriptorIO(descriptor).write(all: bytes, until: { stop.isSet }) else {
+        count += Int64(bytes.count)
+        return true
       }
+      let text = "it cannot be written here: \(String(cString: strerror(code)))"
+      if code != ECANCELED { fault = Fault(code: .file, text: text, fix: "check the space there") }
+      return false
     }
-    return true
   }
 
-  private func refuse(_ number: Int32) -> Bool {
-    fault = Fault(
-      code: .file, text: "it cannot be written here: \(String(cString: strerror(number)))",
-      fix: "check the space there")
-    return false
-  }
 }

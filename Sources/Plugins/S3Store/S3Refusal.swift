@@ -22,7 +22,7 @@ struct S3Refusal {
   }
 
   /// Whether the same request may succeed later.
-  var mayPass: Bool {
+  var isRetryable: Bool {
     [408, 429, 500, 502, 503, 504].contains(status)
       || ["RequestTimeout", "SlowDown", "InternalError", "OperationAborted", "BadDigest", "ConditionalRequestConflict"]
         .contains(code)

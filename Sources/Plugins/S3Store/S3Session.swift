@@ -1,3 +1,4 @@
+internal import QuorateHTTP
 internal import Glibc
 internal import QuorateContracts
 
@@ -44,7 +45,7 @@ struct S3Session {
       var request = next()
       if let silence = settings.silence { request.silence = silence }
       let error: SnapshotStoreError
-      let mayPass: Bool
+      let isRetryable: Bool
       switch connection.send(request, to: sink) {
       case .answered(let answer):
         hasAnswered = true
@@ -54,19 +55,19 @@ struct S3Session {
         if let refusal = S3Refusal(answer, isExpected: isExpected) {
           if others.contains(answer.status) || refusal.code == code { return answer }
           let explained = explanation(of: refusal, to: request)
-          (error, mayPass) = (explained.error(what, settings, request), explained.mayPass)
+          (error, isRetryable) = (explained.error(what, settings, request), explained.isRetryable)
         } else {
           if request.isConfirmed(by: answer) { return answer }
           error = SnapshotStoreError(
             .failed, what: what,
             why: "the answer has status \(answer.status), but is not the confirmation that S3 sends",
             fix: "check the endpoint, and any proxy in front of it")
-          mayPass = true
+          isRetryable = true
         }
       case .noKeys(let failure): throw SnapshotStoreError(.denied, what: what, why: failure.why, fix: failure.fix)
       case .unreachable(let why, let fix, let maySucceed):
         error = SnapshotStoreError(.unreachable, what: what, why: why, fix: fix)
-        mayPass = maySucceed
+        isRetryable = maySucceed
         // The server's name may have a typing error, so the wait is short.
         if !hasAnswered { pauses = pauses.prefix(1) }
       case .lost(let why, let hasMoved):
@@ -75,11 +76,11 @@ struct S3Session {
         error = SnapshotStoreError(
           .unreachable, what: what, why: why, fix: "check the server and the way to it, then run the same command again"
         )
-        mayPass = true
+        isRetryable = true
       case .stopped:
         throw SnapshotStoreError(.cancelled, what: what, why: "it was cancelled", fix: "run the same command again")
       }
-      guard mayPass, let pause = pauses.popFirst() else { throw error }
+      guard isRetryable, let pause = pauses.popFirst() else { throw error }
       wait(milliseconds: pause)
     }
   }
@@ -114,11 +115,10 @@ extension S3Settings {
     let base = url ?? "https://s3.\(region).amazonaws.com\(ending)"
     // A certificate for all buckets does not cover a bucket name with a dot.
     let isInPath = isBucketInPath ?? profile.isBucketInPath ?? (url != nil || bucket.contains("."))
-    let host = base.split(separator: "/").dropFirst().first ?? ""
     return S3Server(
       url: isInPath ? base : base.replacing("://", with: "://\(bucket).", maxReplacements: 1),
       bucketInPath: isInPath ? bucket : nil, region: region,
-      caFile: caFile ?? profile.authorities, isHere: Self.isThisMachine(host),
+      caFile: caFile ?? profile.authorities, isLocal: CurlHandle.isLocal(base),
       keys: try profile.keys())
   }
 }

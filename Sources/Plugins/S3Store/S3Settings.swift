@@ -1,3 +1,4 @@
+internal import QuorateHTTP
 internal import QuorateContracts
 
 /// The settings under `with:`, completed from the environment of the AWS tools.
@@ -103,7 +104,7 @@ struct S3Settings: Sendable {
       throw Self.refusal(
         "the endpoint must name only a server", "write `https://HOST:PORT`; keys belong in ~/.aws/credentials", setting)
     }
-    guard !isPlain || allowsPlainHTTP || Self.isThisMachine(host) else {
+    guard !isPlain || allowsPlainHTTP || CurlHandle.isLocal(url) else {
       throw Self.refusal(
         "the endpoint has no TLS, and everything in the cluster would cross the network in plain text",
         "use https://; or accept that by `plainHTTP: true`", setting)
@@ -115,13 +116,6 @@ struct S3Settings: Sendable {
     guard (1...64).contains(region.utf8.count),
       region.utf8.allSatisfy({ isLetterOrDigit($0) || $0 == UInt8(ascii: "-") })
     else { throw refusal("the region is not one", "write it like `eu-central-1`", setting) }
-  }
-
-  /// Whether a host with its port is this machine.
-  static func isThisMachine(_ host: Substring) -> Bool {
-    let name = host.hasPrefix("[") ? host.dropFirst().prefix { $0 != "]" } : host.prefix { $0 != ":" }
-    let numbers = name.split(separator: ".", omittingEmptySubsequences: false).map { UInt8($0) }
-    return name == "localhost" || name == "::1" || numbers.count == 4 && numbers[0] == 127 && !numbers.contains(nil)
   }
 
   private static func isLetterOrDigit(_ byte: UInt8) -> Bool {

@@ -4,8 +4,8 @@ internal import QuorateContracts
 /// Amazon's Signature Version 4. libcurl can sign too, but 8.14 gets a `+` in the query wrong, and servers put one
 /// into continuation tokens and upload ids.
 enum S3Signature {
-  /// All header fields of a request, with its signature. Each is followed by a zero byte.
-  static func fields(of request: S3Request, to server: S3Server, keys: AWSKeys, at time: Instant) -> [SecretBytes] {
+  /// All header fields of a request, with its signature.
+  static func fields(of request: S3Request, to server: S3Server, keys: AWSKeys, at time: Instant) -> [String] {
     let stamp = time.text.filter { $0 != "-" && $0 != ":" }
     let sum = Digest.sha256(request.body)
     var fields =
@@ -28,7 +28,7 @@ enum S3Signature {
     fields.append(
       "authorization: AWS4-HMAC-SHA256 Credential=\(keys.id)/\(scopeText), SignedHeaders=\(names), Signature="
         + signature.withBytes { Hexadecimal.text(of: Array($0)) })
-    return fields.map { SecretBytes(Array($0.utf8) + [0]) }
+    return fields
   }
 
   private static func hmac(_ key: SecretBytes, _ text: String) -> SecretBytes {

@@ -105,7 +105,7 @@ struct S3Upload {
       if let first = try parts.sendNext(by: &session), !isEncrypted(answer, first) { throw notEncrypted() }
       try finish(try parts.sendRest(by: &session), upload: id, source.count)
     } catch {
-      takeBack(upload: id)
+      abortUpload(upload: id)
       throw error
     }
   }
@@ -137,7 +137,7 @@ struct S3Upload {
   }
 
   /// Has the server delete the parts. If that fails too, the server's own rule for unfinished uploads must do it.
-  private func takeBack(upload: String) {
+  private func abortUpload(upload: String) {
     // If the caller has given up, the session's own connection sends nothing more. The caller still waits for this
     // one, so there are few attempts.
     guard let connection = try? S3Connection(session.server, stop: StopFlag()) else { return }
@@ -145,7 +145,7 @@ struct S3Upload {
     for pause in settings.pauses.prefix(2) + [0] {
       // Any answer is final, unless it means that trying later may help.
       if case .answered(let answer) = connection.send(request),
-        S3Refusal(answer, isExpected: (200..<300).contains(answer.status))?.mayPass != true
+        S3Refusal(answer, isExpected: (200..<300).contains(answer.status))?.isRetryable != true
       {
         return
       }

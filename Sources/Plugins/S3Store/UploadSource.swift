@@ -19,14 +19,10 @@ struct UploadSource: Sendable {
     var bytes = [UInt8](repeating: 0, count: wanted)
     var filled = 0
     while filled < wanted {
-      if stop.isSet {
-        throw SnapshotStoreError(.cancelled, what: what, why: "it was cancelled", fix: "run the same command again")
-      }
-      switch bytes.withUnsafeMutableBytes({ descriptor.read(into: .init(rebasing: $0[filled...])) }) {
+      switch bytes.withUnsafeMutableBytes({ descriptor.read(into: .init(rebasing: $0[filled...])) { stop.isSet } }) {
       case .moved(let count): filled += count
-      case .wouldBlock:
-        var wish = pollfd(fd: source, events: Int16(POLLIN), revents: 0)
-        poll(&wish, 1, 200)
+      case .wouldBlock, .failed(ECANCELED):
+        throw SnapshotStoreError(.cancelled, what: what, why: "it was cancelled", fix: "run the same command again")
       case .ended:
         throw SnapshotStoreError(
           .damaged, what: what, why: "of its \(count) bytes only \(offset + Int64(filled)) came",

@@ -26,7 +26,7 @@ struct XMLElement: Sendable, Hashable {
       // A comment may contain anything but its end.
       let end: Int
       if rest.starts(with: Array("!--".utf8)) {
-        guard let dashes = Self.index(of: "-->", in: rest) else { return nil }
+        guard let dashes = rest.firstRange(of: Array("-->".utf8))?.lowerBound else { return nil }
         end = dashes + 2
       } else {
         guard let bracket = rest.firstIndex(of: UInt8(ascii: ">")) else { return nil }
@@ -62,11 +62,6 @@ struct XMLElement: Sendable, Hashable {
     let whole = tag.prefix { $0 > UInt8(ascii: " ") && $0 != UInt8(ascii: "/") }
     let local = whole.lastIndex(of: UInt8(ascii: ":")).map { whole[($0 + 1)...] } ?? whole
     return String(decoding: local, as: UTF8.self)
-  }
-
-  private static func index(of text: String, in bytes: ArraySlice<UInt8>) -> Int? {
-    let pattern = Array(text.utf8)
-    return bytes.indices.first { bytes[$0...].starts(with: pattern) }
   }
 
   private static func unescaped(_ bytes: ArraySlice<UInt8>) -> String {

@@ -32,11 +32,11 @@ struct ClientConfiguration: Sendable {
   }
 
   /// An error, with a way out if ssh's own configuration knows the host.
-  func explained(_ error: TransportError, host: String, wayOut: String) -> TransportError {
-    guard !error.fix.contains(wayOut), let trace = trace(of: host, after: error.code) else { return error }
+  func explained(_ error: TransportError, host: String, fallback: String) -> TransportError {
+    guard !error.fix.contains(fallback), let trace = trace(of: host, after: error.code) else { return error }
     var error = error
     error.fix +=
-      (error.fix.isEmpty ? "" : "; ") + "\(trace) for this host, which is not read here: use \(wayOut)"
+      (error.fix.isEmpty ? "" : "; ") + "\(trace) for this host, which is not read here: use \(fallback)"
     return error
   }
 
@@ -44,11 +44,12 @@ struct ClientConfiguration: Sendable {
     guard depth < 8, let bytes = try? OperatorFiles().read(file, limit: 1 << 20) else { return nil }
     var applies = true
     for (index, line) in bytes.split(separator: 10, omittingEmptySubsequences: false).enumerated() {
-      let words = words(of: String(decoding: line, as: UTF8.self))
+      let words = SSHConfigLine.words(Array(String(decoding: line.filter { $0 != 13 }, as: UTF8.self).unicodeScalars))
+        .map(\.text)
       guard let keyword = words.first?.lowercased() else { continue }
       let values = words.dropFirst()
       switch keyword {
-      case "host": applies = matches(host, values)
+      case "host": applies = SSHHostPattern(Array(values)).matches(host)
       case "match": applies = isMatched(host, Array(values))
       case "include" where applies:
         for other in values.flatMap({ expanded($0, from: file) }) {
@@ -66,52 +67,7 @@ struct ClientConfiguration: Sendable {
   private static func isMatched(_ host: String, _ criteria: [String]) -> Bool {
     if criteria.map({ $0.lowercased() }) == ["all"] { return true }
     guard criteria.count == 2, ["host", "originalhost"].contains(criteria[0].lowercased()) else { return false }
-    return matches(host, criteria[1].split(separator: ",").map(String.init))
-  }
-
-  /// Whether a host matches a list of patterns. Upper and lower case differ.
-  static func matches(_ host: String, _ patterns: some Sequence<String>) -> Bool {
-    var fits = false
-    for pattern in patterns {
-      let isNegated = pattern.hasPrefix("!")
-      guard HostPattern.fits(Array(host.utf8), Array((isNegated ? pattern.dropFirst() : pattern[...]).utf8)) else {
-        continue
-      }
-      if isNegated { return false }
-      fits = true
-    }
-    return fits
-  }
-
-  /// The words of a line: `Keyword value`, `Keyword=value`. Quotes of both kinds and `\\ ` keep spaces within a word.
-  static func words(of line: String) -> [String] {
-    var words: [String] = []
-    var word: String?
-    var quote: Character?
-    var isEscaped = false
-    for character in line {
-      if isEscaped {
-        isEscaped = false
-        // A backslash before anything else is an ordinary character.
-        word = (word ?? "") + (" \"'\\".contains(character) ? "" : "\\") + String(character)
-      } else if character == "\\" {
-        isEscaped = true
-      } else if let open = quote {
-        if character == open { quote = nil } else { word = (word ?? "") + String(character) }
-      } else if character == "\"" || character == "'" {
-        quote = character
-        word = word ?? ""
-      } else if character.isWhitespace || (character == "=" && (words.isEmpty || (words.count == 1 && word == nil))) {
-        if let ended = word { words.append(ended) }
-        word = nil
-      } else if character == "#", word == nil {
-        break
-      } else {
-        word = (word ?? "") + String(character)
-      }
-    }
-    if let ended = word { words.append(ended) }
-    return words
+    return SSHHostPattern(criteria[1].split(separator: ",").map(String.init)).matches(host)
   }
 
   /// The files that an `Include` names. Relative ones are next to the user's own file, or the system's.

@@ -11,10 +11,8 @@ struct SSHSettings: Sendable {
   var agent: Bool?
   /// Whether commands run as root through sudo.
   var becomesRoot = false
-  /// The time for connecting and logging in, in seconds; nil: what the caller says.
-  var connectTimeout: Double?
-  /// Seconds of silence after which the host is asked for a sign of life; 0: never.
-  var keepAlive = 15
+  /// The connect timeout and the keepalive interval.
+  let timeouts: SSHTimeouts
   /// The known hosts file; nil: the usual two.
   var knownHosts: String?
   /// Fingerprints that are accepted instead of known hosts files.
@@ -23,41 +21,32 @@ struct SSHSettings: Sendable {
   var jump: [JumpHost] = []
 
   /// The keys, for the reference page.
-  static let schema = SchemaObject([
-    SchemaKey(
-      "user", .string(form: "login name"), default: "your own name",
-      "The user to log in as, unless a host has its own `ssh.user`."),
-    SchemaKey(
-      "identityFile", .string(form: "path"), default: "~/.ssh/id_ed25519, ~/.ssh/id_ecdsa, ~/.ssh/id_rsa",
-      "The private key, in the format of OpenSSH or PEM. A passphrase is asked for once, and only when an agent does not "
-        + "hold the key."),
-    SchemaKey(
-      "agent", .boolean, default: "true if SSH_AUTH_SOCK is set", "Whether keys of an ssh-agent are used."),
-    SchemaKey(
-      "become", .oneOf(["none", "sudo"]), default: "none",
-      "How commands become root. `sudo` needs a password only if the host's sudo asks for one; it is never part of the "
-        + "configuration (--ask-become-pass, --become-pass-fd)."),
-    SchemaKey(
-      "connectTimeout", .duration, default: "10s",
-      "How long connecting and logging in may take, for each host."),
-    SchemaKey(
-      "keepalive", .duration, default: "15s",
-      "After this long without an answer, the host is asked for a sign of life; after three times as long, the "
-        + "connection counts as lost. 0 turns this off."),
-    SchemaKey(
-      "knownHosts", .string(form: "path"), default: "~/.ssh/known_hosts and /etc/ssh/ssh_known_hosts",
-      "The file of known host keys."),
-    SchemaKey(
-      "hostKeys", .list(of: .string(form: "SHA256 fingerprint")),
-      "Fingerprints as `ssh-keygen -lf` prints them (SHA256:…). If they are given, a host must have one of these keys, "
-        + "and known hosts files are ignored."),
-    SchemaKey(
-      "jump", .list(of: .anyOf([.string(form: JumpHost.form), .object(JumpHost.schema)])),
-      example: "[ops@bastion.example.com, 10.1.0.1:2222]",
-      "Jump hosts on the way to every host, the nearest first. Each is logged in to once per run, its key is checked "
-        + "like a host's, and it must forward connections (`AllowTcpForwarding local`) or have socat, nc, ncat or "
-        + "bash, which then relays."),
-  ])
+  static let schema = SchemaObject(
+    [
+      SchemaKey(
+        "user", .string(form: "login name"), default: "your own name",
+        "The user to log in as, unless a host has its own `ssh.user`."),
+      SchemaKey(
+        "identityFile", .string(form: "path"), default: "~/.ssh/id_ed25519, ~/.ssh/id_ecdsa, ~/.ssh/id_rsa",
+        "The private key, in the format of OpenSSH or PEM. A passphrase is asked for once, and only when an agent does not "
+          + "hold the key."),
+      SchemaKey(
+        "agent", .boolean, default: "true if SSH_AUTH_SOCK is set", "Whether keys of an ssh-agent are used."),
+    ] + SSHTimeouts.keys + [
+      SchemaKey(
+        "knownHosts", .string(form: "path"), default: "~/.ssh/known_hosts and /etc/ssh/ssh_known_hosts",
+        "The file of known host keys."),
+      SchemaKey(
+        "hostKeys", .list(of: .string(form: "SHA256 fingerprint")),
+        "Fingerprints as `ssh-keygen -lf` prints them (SHA256:…). If they are given, a host must have one of these keys, "
+          + "and known hosts files are ignored."),
+      SchemaKey(
+        "jump", .list(of: .anyOf([.string(form: JumpHost.form), .object(JumpHost.schema)])),
+        example: "[ops@bastion.example.com, 10.1.0.1:2222]",
+        "Jump hosts on the way to every host, the nearest first. Each is logged in to once per run, its key is checked "
+          + "like a host's, and it must forward connections (`AllowTcpForwarding local`) or have socat, nc, ncat or "
+          + "bash, which then relays."),
+    ])
 
   /// Reads settings that were checked against ``schema``.
   ///
@@ -67,8 +56,7 @@ struct SSHSettings: Sendable {
     identityFile = value["identityFile"].string.map { OperatorPath.resolved($0, from: baseFolder) }
     agent = value["agent"].boolean
     becomesRoot = value["become"].string == "sudo"
-    connectTimeout = value["connectTimeout"].integer.map(Double.init)
-    keepAlive = value["keepalive"].integer ?? 15
+    timeouts = try SSHTimeouts(value, plugin: "ssh")
     knownHosts = value["knownHosts"].string.map { OperatorPath.resolved($0, from: baseFolder) }
     hostKeys = (value["hostKeys"].list ?? []).compactMap(\.string)
     if let user, !Self.isLoginName(user) {
@@ -77,23 +65,11 @@ struct SSHSettings: Sendable {
     for (index, entry) in (value["jump"].list ?? []).enumerated() {
       jump.append(try JumpHost(entry, at: "jump[\(index)]") { OperatorPath.resolved($0, from: baseFolder) })
     }
-    if let timeout = connectTimeout, timeout < 1 {
-      throw PluginError(
-        plugin: "ssh", why: "the time for connecting must be more than 0", fix: "write a time such as 15s",
-        setting: "connectTimeout")
-    }
-    if keepAlive < 0 || keepAlive > 86_400 {
-      throw PluginError(plugin: "ssh", why: "keepalive is a time from 0s to 24h", setting: "keepalive")
-    }
-    for (index, text) in hostKeys.enumerated() where !Self.isFingerprint(text) {
-      throw PluginError(
-        plugin: "ssh", why: "`\(text)` is not a SHA-256 fingerprint",
-        fix: "write it as `ssh-keygen -lf FILE` prints it: SHA256: and 43 characters", setting: "hostKeys[\(index)]")
-    }
+    try Self.check(hostKeys: hostKeys, at: "hostKeys")
   }
 
   /// The transport that can do what libssh2 cannot, as it is written in the configuration.
-  var wayOut: String { HostKeyPolicy.wayOut(becomesRoot: becomesRoot) }
+  var fallback: String { HostKeyPolicy.fallback(becomesRoot: becomesRoot) }
 
   /// The known hosts files to read, in order.
   var knownHostsFiles: [String] {
@@ -113,14 +89,20 @@ struct SSHSettings: Sendable {
   }
 
   /// The name of the user who runs this program.
-  static var ownName: String {
-    guard let entry = getpwuid(geteuid()), let name = entry.pointee.pw_name else { return "root" }
-    return String(cString: name)
-  }
+  static var ownName: String { UserAccount(geteuid())?.name ?? "root" }
 
   /// Whether a text can be a login name.
   static func isLoginName(_ text: String) -> Bool {
     !text.isEmpty && !text.hasPrefix("-") && !text.unicodeScalars.contains { $0.value <= 32 || $0 == "@" }
+  }
+
+  /// Throws unless each text is a fingerprint.
+  static func check(hostKeys: [String], at setting: String) throws(PluginError) {
+    for (index, text) in hostKeys.enumerated() where !isFingerprint(text) {
+      throw PluginError(
+        plugin: "ssh", why: "`\(text)` is not a SHA-256 fingerprint",
+        fix: "write it as `ssh-keygen -lf FILE` prints it: SHA256: and 43 characters", setting: "\(setting)[\(index)]")
+    }
   }
 
   /// Whether a text is a SHA-256 fingerprint as OpenSSH prints it.

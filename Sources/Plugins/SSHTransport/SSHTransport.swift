@@ -58,7 +58,7 @@ public final class SSHTransport: Transport {
     let connection = SSHConnection(
       loop: loops[Int(id % UInt64(loops.count))], request: request, settings: settings, context: context,
       knownHosts: knownHosts, jump: jump)
-    let seconds = request.timeoutSeconds ?? settings.connectTimeout ?? 10
+    let seconds = request.timeoutSeconds ?? settings.timeouts.connect ?? 10
     let greeting: SSHGreeting
     do throws(TransportError) {
       greeting = try await connection.cancellable { () async throws(TransportError) in
@@ -66,7 +66,7 @@ public final class SSHTransport: Transport {
       }
     } catch {
       await connection.close()
-      throw clientConfiguration.explained(error, host: request.endpoint.host, wayOut: settings.wayOut)
+      throw clientConfiguration.explained(error, host: request.endpoint.host, fallback: settings.fallback)
     }
     let isKept = state.withLock { state in
       if state.isShutDown { return false }

@@ -77,7 +77,7 @@ struct EtcdHost {
 
   /// Whether the data folder is there and is not its user's: made by hand, or as the mount point of a disk.
   /// Data of a member that is taken over is its own until then.
-  func isDataSomebodyElses(of member: MemberContext) -> Bool {
+  func hasForeignData(of member: MemberContext) -> Bool {
     dataFolder.kind == .folder && dataFolder.owner != owner && !takesOver(member)
   }
 

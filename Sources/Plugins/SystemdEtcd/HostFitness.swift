@@ -159,15 +159,6 @@ struct HostFitness {
 
   /// Whether a path needs no quoting in a unit file or tmpfiles.d.
   static func isPlain(_ path: String) -> Bool {
-    path.hasPrefix("/") && path.utf8.count <= 4_096
-      && path.utf8.allSatisfy { byte in
-        switch byte {
-        case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"),
-          UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "/"), UInt8(ascii: "."), UInt8(ascii: "_"),
-          UInt8(ascii: "-"):
-          true
-        default: false
-        }
-      }
+    path.hasPrefix("/") && path.utf8.count <= 4_096 && path.isAlphanumeric(or: "/._-")
   }
 }

@@ -45,7 +45,7 @@ public struct SystemdEtcd: ServiceManager {
     reply.activation = Self.activation(unit, host, member, isEnabled: state.isEnabled)
     reply.needsActivation =
       state.loadState != "loaded" || state.needsReload || !state.isEnabled || !host.hasUser
-      || host.isDataSomebodyElses(of: member)
+      || host.hasForeignData(of: member)
     reply.makesMemberOwner = !host.hasUser
     reply.needsStart = !state.isUp && !isTakingOver
     reply.needsRestart = isTakingOver || state.isUp && !host.differences(from: unit).isEmpty
@@ -96,7 +96,7 @@ public struct SystemdEtcd: ServiceManager {
     if !host.hasUser {
       commands.append(HostCommand(["systemd-sysusers", unit.users], summary: "create the user \(EtcdUnit.user)"))
     }
-    if host.dataFolder.kind == .absent || host.isDataSomebodyElses(of: member) {
+    if host.dataFolder.kind == .absent || host.hasForeignData(of: member) {
       commands.append(
         HostCommand(
           ["systemd-tmpfiles", "--create", unit.folders],

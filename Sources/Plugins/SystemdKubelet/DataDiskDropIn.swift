@@ -29,7 +29,7 @@ struct DataDiskDropIn {
     let head = "# The kubelet starts only if etcd's data is there. Quorate writes this file.\n[Unit]\n"
     let requirement = "RequiresMountsFor=\(layout.dataFolder)\n"
     let mount = answers.output(Self.id)?.split(separator: "\n").dropFirst().first.map(String.init)
-    if let mount, !Self.systemMounts.contains(mount), Self.isPlain(mount + layout.dataFolder) {
+    if let mount, !Self.systemMounts.contains(mount), (mount + layout.dataFolder).isAlphanumeric(or: "/._-") {
       return DesiredFile(path: path, mode: 0o644, text: head + requirement + "AssertPathIsMountPoint=\(mount)\n")
     }
     guard let present = answers.file(path).text else { return nil }
@@ -38,8 +38,4 @@ struct DataDiskDropIn {
     return DesiredFile(path: path, mode: 0o644, text: mayBeMissing ? present : head)
   }
 
-  /// Whether a path needs no quoting in a unit file.
-  private static func isPlain(_ path: String) -> Bool {
-    path.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "/._-".contains($0)) }
-  }
 }

@@ -106,27 +106,10 @@ struct KubeletSettings {
 
   /// Whether a text is an absolute path that needs no quoting in a unit file.
   static func isPath(_ text: String) -> Bool {
-    text.hasPrefix("/") && text.utf8.count <= 4_096
-      && text.utf8.allSatisfy { byte in
-        switch byte {
-        case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"),
-          UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "/"), UInt8(ascii: "."), UInt8(ascii: "_"),
-          UInt8(ascii: "-"), UInt8(ascii: "+"), UInt8(ascii: "@"), UInt8(ascii: ":"):
-          true
-        default: false
-        }
-      }
+    text.hasPrefix("/") && text.utf8.count <= 4_096 && text.isAlphanumeric(or: "/._-+@:")
   }
 
   private static func isVariable(_ text: String) -> Bool {
-    !text.isEmpty && text.utf8.first.map { !(48...57).contains($0) } == true
-      && text.utf8.allSatisfy { byte in
-        switch byte {
-        case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"),
-          UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "_"):
-          true
-        default: false
-        }
-      }
+    !text.isEmpty && text.utf8.first.map { !(48...57).contains($0) } == true && text.isAlphanumeric(or: "_")
   }
 }

@@ -41,7 +41,7 @@ public struct UnitFile: ManifestWriter {
       HostKubeadm.probe, .file(path: member.host.layout.memberUnit, limit: 65_536),
       Probe.command(id: HostEtcd.versionID, HostEtcd.question(etcd)),
     ]
-    if canBeBrought {
+    if isInstallable {
       probes.append(.command(id: HostEtcd.pathID, HostCommand(["sh", "-c", "command -v etcd"], timeoutSeconds: 10)))
     }
     return probes
@@ -80,14 +80,14 @@ public struct UnitFile: ManifestWriter {
   }
 
   /// Whether etcd is found if Quorate installs it.
-  private var canBeBrought: Bool { etcd == nil || etcd == HostEtcd.installed }
+  private var isInstallable: Bool { etcd == nil || etcd == HostEtcd.installed }
 
   private func missingProgram(host: String, _ answers: ProbeAnswers) -> Finding {
     let fix = "install etcd (Debian: apt install etcd-server), or name the program: manifestWriter.with.etcd"
     return Finding(
       .error, code: "host.no-etcd", host: host, what: "\(etcd ?? "etcd") cannot be run on the host",
       why: "the service manager starts it directly",
-      fix: canBeBrought && HostEtcd.isNeeded(in: answers) ? "run quorate apply --install, or \(fix)" : fix)
+      fix: isInstallable && HostEtcd.isNeeded(in: answers) ? "run quorate apply --install, or \(fix)" : fix)
   }
 
   private static func findings(for member: MemberContext, binary: String, version: Version) -> [Finding] {

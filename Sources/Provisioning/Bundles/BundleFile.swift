@@ -16,7 +16,7 @@ struct BundleFile: ReleaseFiles {
     members = ArchiveMembers(folder: cacheFolder)
   }
 
-  func file(_ file: ReleaseFile) async throws(RunFailure) -> KeptFile {
+  func file(_ file: ReleaseFile) async throws(RunFailure) -> CachedFile {
     let index = try await index()
     guard let entry = index.files.first(where: { $0.place == file.place }) else {
       throw .notInBundle(file.name, path, index)
@@ -26,7 +26,7 @@ struct BundleFile: ReleaseFiles {
 
   func isAbsence(_ failure: RunFailure) -> Bool { failure.code == RunFailure.notInBundleCode }
 
-  func image(_ name: String, architecture: String) async throws(RunFailure) -> KeptFile? {
+  func image(_ name: String, architecture: String) async throws(RunFailure) -> CachedFile? {
     let index = try await index()
     if let entry = index.files.first(where: { $0.image == name }), index.architecture == architecture {
       return try await take(entry)
@@ -50,7 +50,7 @@ struct BundleFile: ReleaseFiles {
     try await CancellableWork.run { [path] _ throws(RunFailure) in try BundleIndex(ofBundleAt: path) }
   }
 
-  private func take(_ entry: BundleIndex.Entry) async throws(RunFailure) -> KeptFile {
+  private func take(_ entry: BundleIndex.Entry) async throws(RunFailure) -> CachedFile {
     try await members.member(entry.place, ofArchiveAt: path, sum: entry.sha256)
   }
 

@@ -61,25 +61,23 @@ extension BundleIndex {
   /// - Throws: ``RunFailure`` if it is not a bundle, or only the beginning of one.
   public init(ofBundleAt path: String) throws(RunFailure) {
     let descriptor = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK)
-    guard descriptor >= 0 else {
-      throw RunFailure(
-        code: "install.bundle", what: "cannot read the bundle \(path)", why: String(cString: strerror(errno)),
-        fix: "check its path, and who may read it")
-    }
+    guard descriptor >= 0 else { throw .unreadableBundle(path) }
     defer { close(descriptor) }
     var status = stat()
     guard fstat(descriptor, &status) == 0, status.st_mode & S_IFMT == S_IFREG else {
       throw .foreignBundle(path, why: "it is not a regular file")
     }
     // The header of the first file (ustar in pax(1)): its name, and from byte 124 on its size in octal digits.
-    let header = Self.read(512, from: 0, of: descriptor)
+    guard let header = FileDescriptors.read(512, from: descriptor) else { throw .unreadableBundle(path) }
     let name = header.prefix(100).prefix { $0 != 0 }
     let digits = header.dropFirst(124).prefix(12).prefix { (48...55).contains($0) }
     guard name.elementsEqual(Self.place.utf8), let size = Int(String(decoding: digits, as: UTF8.self), radix: 8) else {
       throw .foreignBundle(path, why: "its first file is not \(Self.place)")
     }
     guard size <= 1 << 20 else { throw .foreignBundle(path, why: "its index is too large: \(size) bytes") }
-    let text = Data(Self.read(size, from: 512, of: descriptor))
+    guard let text = FileDescriptors.read(size, from: descriptor, at: 512).map({ Data($0) }) else {
+      throw .unreadableBundle(path)
+    }
     guard text.count == size else { throw .truncatedBundle(path) }
     let format = (try? JSONDecoder().decode(Format.self, from: text))?.format
     if let format, format > 1 {
@@ -96,19 +94,16 @@ extension BundleIndex {
     self = index
   }
 
-  private static func read(_ count: Int, from offset: Int, of descriptor: Int32) -> [UInt8] {
-    [UInt8](unsafeUninitializedCapacity: count) { buffer, filled in
-      while filled < count, let start = buffer.baseAddress {
-        let moved = pread(descriptor, start + filled, count - filled, off_t(offset + filled))
-        if moved < 0 && errno == EINTR { continue }
-        guard moved > 0 else { break }
-        filled += moved
-      }
-    }
-  }
 }
 
 extension RunFailure {
+  fileprivate static func unreadableBundle(_ path: String) -> RunFailure {
+    let why = String(cString: strerror(errno))
+    return RunFailure(
+      code: "install.bundle", what: "cannot read the bundle \(path)", why: why,
+      fix: "check its path, and who may read it")
+  }
+
   fileprivate static func foreignBundle(_ path: String, why: String) -> RunFailure {
     RunFailure(
       code: "install.bundle", what: "\(path) is not a bundle", why: why,

@@ -15,7 +15,7 @@ struct BundleWriter: Sendable {
   ///   - isReplacing: Whether it may take another file's place.
   func write(to path: String, isReplacing: Bool) async throws(RunFailure) -> BundleIndex {
     var entries: [BundleIndex.Entry] = []
-    func add(_ place: String, _ file: KeptFile, image: String? = nil) {
+    func add(_ place: String, _ file: CachedFile, image: String? = nil) {
       // Files of one release can share the text with their sums.
       guard !entries.contains(where: { $0.place == place }) else { return }
       entries.append(BundleIndex.Entry(place: place, image: image, bytes: file.count, sha256: file.sha256))

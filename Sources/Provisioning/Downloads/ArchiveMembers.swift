@@ -16,7 +16,7 @@ struct ArchiveMembers: Sendable {
   ///   - archive: The archive; `tar` recognizes how it is compressed.
   /// - Returns: The files by these names.
   /// - Throws: ``RunFailure`` if one of them is not in the archive.
-  func members(_ names: [String], of archive: KeptFile) async throws(RunFailure) -> [String: KeptFile] {
+  func members(_ names: [String], of archive: CachedFile) async throws(RunFailure) -> [String: CachedFile] {
     try await CancellableWork.run { [self] stop throws(RunFailure) in
       try take(names, outOf: archive.path, into: "members/\(archive.sha256)", stop)
     }
@@ -25,7 +25,7 @@ struct ArchiveMembers: Sendable {
   /// Takes a file out of an archive, and checks its sum.
   ///
   /// - Parameter sum: The file's SHA-256. It is kept by this sum, whichever archive it came from.
-  func member(_ name: String, ofArchiveAt path: String, sum: String) async throws(RunFailure) -> KeptFile {
+  func member(_ name: String, ofArchiveAt path: String, sum: String) async throws(RunFailure) -> CachedFile {
     try await CancellableWork.run { [self] stop throws(RunFailure) in
       let place = "members/\(sum)"
       let found = try take([name], outOf: path, into: place, stop)[name]
@@ -40,7 +40,7 @@ struct ArchiveMembers: Sendable {
 
   private func take(
     _ names: [String], outOf archive: String, into place: String, _ stop: CallStop
-  ) throws(RunFailure) -> [String: KeptFile] {
+  ) throws(RunFailure) -> [String: CachedFile] {
     let root = try folder.path(of: place)
     var paths: [String: String] = [:]
     for name in names { paths[name] = try folder.path(of: "\(place)/\(name)") }
@@ -55,7 +55,7 @@ struct ArchiveMembers: Sendable {
       throw RunFailure(
         code: "install.archive", what: "cannot unpack \(archive)", why: "this machine has no tar", fix: "install tar")
     }
-    var found: [String: KeptFile] = [:]
+    var found: [String: CachedFile] = [:]
     for (name, path) in paths.sorted(by: { $0.key < $1.key }) {
       guard case .succeeded = outcome, let file = folder.file(at: path) else {
         var why = "\(name) is not a file in it"
@@ -70,7 +70,7 @@ struct ArchiveMembers: Sendable {
     return found
   }
 
-  private func kept(_ paths: [String: String]) -> [String: KeptFile]? {
+  private func kept(_ paths: [String: String]) -> [String: CachedFile]? {
     let files = paths.compactMapValues { folder.recordedFile(at: $0) }
     return files.count == paths.count ? files : nil
   }

@@ -36,7 +36,7 @@ final class CacheFolder: Sendable {
         fix: "correct the name, or the version that it has")
     }
     let full = "\(path)/\(place)"
-    SnapshotFile.makeFolders(full.split(separator: "/").dropLast().map { "/" + $0 }.joined())
+    OperatorFiles.makeFolders(full.split(separator: "/").dropLast().map { "/" + $0 }.joined())
     var status = stat()
     guard stat(path, &status) == 0 else { throw .notStored(path, error: errno) }
     // Anyone who can write here could change a file together with its sum.
@@ -49,7 +49,7 @@ final class CacheFolder: Sendable {
   }
 
   /// A file, with the sum of what is in it now; nil if there is none. Blocks while it is read.
-  func file(at path: String) -> KeptFile? {
+  func file(at path: String) -> CachedFile? {
     let descriptor = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK)
     guard descriptor >= 0 else { return nil }
     defer { close(descriptor) }
@@ -58,14 +58,14 @@ final class CacheFolder: Sendable {
     let stamp = Stamp(
       device: UInt(status.st_dev), file: UInt(status.st_ino), size: Int(status.st_size),
       seconds: status.st_ctim.tv_sec, nanoseconds: status.st_ctim.tv_nsec)
-    if let sum = sums.withLock({ $0[stamp] }) { return KeptFile(path: path, sha256: sum, count: stamp.size) }
+    if let sum = sums.withLock({ $0[stamp] }) { return CachedFile(path: path, sha256: sum, count: stamp.size) }
     guard let sum = OpenSSLToolkit.sha256(descriptor: descriptor) else { return nil }
     sums.withLock { $0[stamp] = sum }
-    return KeptFile(path: path, sha256: sum, count: stamp.size)
+    return CachedFile(path: path, sha256: sum, count: stamp.size)
   }
 
   /// A file that was made here, if it is still as ``record(_:)`` saw it.
-  func recordedFile(at path: String) -> KeptFile? {
+  func recordedFile(at path: String) -> CachedFile? {
     guard let record = try? OperatorFiles().read(path + Self.recordSuffix), let file = file(at: path),
       PublishedSums.sum(of: Self.name(path), in: String(decoding: record, as: UTF8.self)) == file.sha256
     else { return nil }
@@ -73,7 +73,7 @@ final class CacheFolder: Sendable {
   }
 
   /// Keeps the sum of a file that was made here, in a file next to it.
-  func record(_ file: KeptFile) throws(RunFailure) {
+  func record(_ file: CachedFile) throws(RunFailure) {
     let text = PublishedSums.text(file.sha256, of: Self.name(file.path))
     try OperatorFiles().replace(SecretBytes(Array(text.utf8)), at: file.path + Self.recordSuffix, mode: 0o600)
   }

@@ -11,7 +11,7 @@ extension DownloadCache {
   }
 
   /// Fetches an image with `skopeo`; nil if that is not installed.
-  func image(_ name: String, architecture: String) async throws(RunFailure) -> KeptFile? {
+  func image(_ name: String, architecture: String) async throws(RunFailure) -> CachedFile? {
     guard let place = Self.place(ofImage: name, architecture: architecture) else { return nil }
     return try await CancellableWork.run { [self] stop throws(RunFailure) in
       try takeImage(name, architecture, place, stop)
@@ -20,13 +20,13 @@ extension DownloadCache {
 
   private func takeImage(
     _ name: String, _ architecture: String, _ place: String, _ stop: CallStop
-  ) throws(RunFailure) -> KeptFile? {
+  ) throws(RunFailure) -> CachedFile? {
     let path = try folder.path(of: place)
-    if let kept = keptImage(name, path) { return kept }
+    if let kept = cachedImage(name, path) { return kept }
     let partial = try LockedPartial(for: path, stop)
     defer { partial.release() }
     // Another run may have fetched it while this one waited.
-    if let kept = keptImage(name, path) { return kept }
+    if let kept = cachedImage(name, path) { return kept }
     // skopeo cannot continue with half an archive.
     try partial.renew()
     let clock = ContinuousClock()
@@ -55,7 +55,7 @@ extension DownloadCache {
     return stored
   }
 
-  private func keptImage(_ name: String, _ path: String) -> KeptFile? {
+  private func cachedImage(_ name: String, _ path: String) -> CachedFile? {
     guard let stored = folder.recordedFile(at: path) else { return nil }
     if isNew(path) { report(.kept(name: name)) }
     return stored

@@ -24,7 +24,7 @@ final class DownloadCache: ReleaseFiles {
   }
 
   /// How often a transfer may be interrupted before it is given up.
-  private static let mostInterruptions = 5
+  private static let maxInterruptions = 5
 
   /// Names a cache; nothing is read or written yet.
   ///
@@ -50,7 +50,7 @@ final class DownloadCache: ReleaseFiles {
     self.report = report
   }
 
-  func file(_ file: ReleaseFile) async throws(RunFailure) -> KeptFile {
+  func file(_ file: ReleaseFile) async throws(RunFailure) -> CachedFile {
     try await CancellableWork.run { [self] stop throws(RunFailure) in try take(file, stop) }
   }
 
@@ -94,7 +94,7 @@ final class DownloadCache: ReleaseFiles {
   }
 
   /// The text with the sum of a file that ``file(_:)`` has returned, as it was published.
-  func sums(of file: ReleaseFile) async throws(RunFailure) -> KeptFile {
+  func sums(of file: ReleaseFile) async throws(RunFailure) -> CachedFile {
     try await CancellableWork.run { [folder] _ throws(RunFailure) in
       let path = try folder.path(of: file.sums)
       guard let stored = folder.file(at: path) else { throw RunFailure.noSum(of: file.name, at: path) }
@@ -108,14 +108,14 @@ extension DownloadCache {
   func isNew(_ place: String) -> Bool { known.withLock { $0.places.insert(place).inserted } }
 
   /// Fetches a file if it is not here, or is not right.
-  private func take(_ file: ReleaseFile, _ stop: CallStop) throws(RunFailure) -> KeptFile {
+  private func take(_ file: ReleaseFile, _ stop: CallStop) throws(RunFailure) -> CachedFile {
     let path = try folder.path(of: file.place)
-    if let kept = try keptFile(file, path) { return kept }
+    if let kept = try cachedFile(file, path) { return kept }
     let progress = DownloadProgress(name: file.name, report: report)
     let partial = try LockedPartial(for: path, stop, whileWaiting: { progress.tell(received: $0, total: nil) })
     defer { partial.release() }
     // Another run may have fetched it while this one waited.
-    if let kept = try keptFile(file, path) { return kept }
+    if let kept = try cachedFile(file, path) { return kept }
     let text = String(decoding: try fetchText(at: file.sums, stop), as: UTF8.self)
     guard let sum = PublishedSums.sum(of: file.name, in: text) else {
       throw .noSum(of: file.name, at: shownAddress(of: file.sums))
@@ -128,11 +128,11 @@ extension DownloadCache {
     try partial.place()
     _ = isNew(file.place)
     report(.fetched(name: file.name, bytes: count, seconds: (clock.now - begin) / .seconds(1)))
-    return KeptFile(path: path, sha256: sum, count: count)
+    return CachedFile(path: path, sha256: sum, count: count)
   }
 
   /// A file that is here, and as it was published; nil: it must be fetched.
-  private func keptFile(_ file: ReleaseFile, _ path: String) throws(RunFailure) -> KeptFile? {
+  private func cachedFile(_ file: ReleaseFile, _ path: String) throws(RunFailure) -> CachedFile? {
     let sums = try folder.path(of: file.sums)
     guard let stored = folder.file(at: path), let text = try? OperatorFiles().read(sums, limit: Self.longestText),
       PublishedSums.sum(of: file.name, in: String(decoding: text, as: UTF8.self)) == stored.sha256
@@ -140,7 +140,7 @@ extension DownloadCache {
     return keep(stored, file)
   }
 
-  private func keep(_ stored: KeptFile, _ file: ReleaseFile) -> KeptFile {
+  private func keep(_ stored: CachedFile, _ file: ReleaseFile) -> CachedFile {
     if isNew(file.place) { report(.kept(name: file.name)) }
     return stored
   }
@@ -191,7 +191,7 @@ extension DownloadCache {
             : "copy the file to the mirror again, with its sum")
       case .lost(let why):
         interruptions += 1
-        guard partial.count > count, interruptions < Self.mostInterruptions else {
+        guard partial.count > count, interruptions < Self.maxInterruptions else {
           throw .lost(address, why: why, received: partial.count)
         }
       case .refused(let status):

@@ -1,3 +1,4 @@
+internal import QuorateHTTP
 internal import CCurl
 internal import Glibc
 internal import QuorateCore
@@ -25,8 +26,7 @@ final class FileTransfer {
     case stopped
   }
 
-  private let easy: UnsafeMutableRawPointer
-  private let errorText: UnsafeMutablePointer<CChar>
+  private let curl: CurlHandle
   private let stop: CallStop
   /// Told the number of bytes in the file, and of the whole file if that is known.
   private let report: (_ received: Int, _ total: Int?) -> Void
@@ -43,22 +43,13 @@ final class FileTransfer {
   private var lastMove: ContinuousClock.Instant
   private var isSilent = false
 
-  private static let isLibraryReady = curl_global_init(Int(CURL_GLOBAL_DEFAULT)) == CURLE_OK
-
   /// Opens nothing yet; nil if libcurl does not start.
   init?(stop: CallStop, report: @escaping (_ received: Int, _ total: Int?) -> Void) {
-    guard Self.isLibraryReady, let easy = curl_easy_init() else { return nil }
-    self.easy = easy
+    guard let curl = CurlHandle() else { return nil }
+    self.curl = curl
     self.stop = stop
     self.report = report
     lastMove = clock.now
-    errorText = .allocate(capacity: Int(CURL_ERROR_SIZE))
-    errorText.initialize(repeating: 0, count: Int(CURL_ERROR_SIZE))
-  }
-
-  deinit {
-    curl_easy_cleanup(easy)
-    errorText.deallocate()
   }
 
   /// Fetches a file, or the rest of it.
@@ -71,15 +62,22 @@ final class FileTransfer {
   func fetch(_ url: String, to descriptor: Int32, from start: Int, silence: Int) -> Outcome {
     (self.descriptor, self.start, position, writeError) = (descriptor, start, nil, 0)
     (self.silence, lastMove, isSilent) = (silence, clock.now, false)
-    errorText[0] = 0
-    defer { curl_easy_reset(easy) }
-    let codes = configure(url)
-    let code = codes.first { $0 != CURLE_OK } ?? curl_easy_perform(easy)
+    curl.begin(url, sink: take)
+    defer { curl.reset() }
+    curl.check(quorate_curl_follow(curl.easy, url.lowercased().hasPrefix("http://") ? 1 : 0))
+    curl.set(CURLOPT_USERAGENT, "quorate")
+    curl.set(CURLOPT_HTTP_VERSION, Int(CURL_HTTP_VERSION_1_1))
+    curl.set(CURLOPT_CONNECTTIMEOUT_MS, 15_000)
+    curl.continue(while: shouldContinue)
+    // Not CURLOPT_RESUME_FROM: libcurl would fail if the server sends the whole file.
+    if start > 0 { curl.set(CURLOPT_RANGE, "\(start)-") }
+    if CurlHandle.isLocal(url) { curl.set(CURLOPT_NOPROXY, "*") }
+    let code = curl.perform()
     if writeError != 0 { return .notWritten(writeError) }
     if stop.reason != nil { return .stopped }
     if isSilent { return .lost(why: "nothing came for \(silence) seconds") }
     guard code == CURLE_OK else { return failure(code) }
-    let status = quorate_curl_long(easy, CURLINFO_RESPONSE_CODE)
+    let status = curl.status
     // The range is not satisfiable: the server's file has no more bytes than are already here.
     if status == 416, start > 0 { return .whole }
     guard status == 200 || status == 206 else { return .refused(status: status) }
@@ -88,95 +86,40 @@ final class FileTransfer {
     return .whole
   }
 
-  private func configure(_ url: String) -> [CURLcode] {
-    let context = Unmanaged.passUnretained(self).toOpaque()
-    var codes = [
-      quorate_curl_set_pointer(easy, CURLOPT_ERRORBUFFER, errorText),
-      quorate_curl_set_text(easy, CURLOPT_URL, url),
-      quorate_curl_follow(easy, url.lowercased().hasPrefix("http://") ? 1 : 0),
-      quorate_curl_set_text(easy, CURLOPT_USERAGENT, "quorate"),
-      quorate_curl_set_long(easy, CURLOPT_HTTP_VERSION, Int(CURL_HTTP_VERSION_1_1)),
-      quorate_curl_set_long(easy, CURLOPT_NOSIGNAL, 1),
-      quorate_curl_set_long(easy, CURLOPT_SSLVERSION, Int(CURL_SSLVERSION_TLSv1_2)),
-      quorate_curl_set_long(easy, CURLOPT_CONNECTTIMEOUT_MS, 15_000),
-      quorate_curl_on_body(
-        easy, { data, size, count, context in FileTransfer.at(context)?.take(data, size * count) ?? 0 }, context),
-      quorate_curl_on_progress(
-        easy,
-        { context, expected, _, _, _ in
-          FileTransfer.at(context)?.goesOn(expecting: Int(expected)) == true ? 0 : 1
-        }, context),
-    ]
-    // Not CURLOPT_RESUME_FROM: libcurl would fail if the server sends all of it.
-    if start > 0 { codes.append(quorate_curl_set_text(easy, CURLOPT_RANGE, "\(start)-")) }
-    if Self.isHere(url) { codes.append(quorate_curl_set_text(easy, CURLOPT_NOPROXY, "*")) }
-    return codes
-  }
-
-  /// Whether a URL's server is this machine: no proxy could reach it.
-  private static func isHere(_ url: String) -> Bool {
-    let authority = (url.firstRange(of: "://").map { url[$0.upperBound...] } ?? url[...]).prefix { $0 != "/" }
-    let server = authority.split(separator: "@").last ?? ""
-    let name = String(server.prefix { $0 != ":" })
-    return name == "localhost" || server.hasPrefix("[::1]") || IPAddress(name)?.isLoopback == true
-  }
-
-  private static func at(_ context: UnsafeMutableRawPointer?) -> FileTransfer? {
-    context.map { Unmanaged<FileTransfer>.fromOpaque($0).takeUnretainedValue() }
-  }
-
-  /// Writes a piece of the body.
-  ///
-  /// - Returns: `count`; any other number ends the transfer.
-  private func take(_ data: UnsafeMutablePointer<CChar>?, _ count: Int) -> Int {
-    guard let data, count > 0 else { return count }
+  /// Writes a chunk of the body.
+  private func take(_ bytes: UnsafeRawBufferPointer) -> CurlHandle.Chunk {
     lastMove = clock.now
-    if position == nil {
-      switch quorate_curl_long(easy, CURLINFO_RESPONSE_CODE) {
-      case 206: position = start
-      case 200:
-        guard ftruncate(descriptor, 0) == 0 else { return refuse(errno) }
-        position = 0
-      // An error page, which is not kept.
-      default: return count
-      }
+    // An error page is dropped.
+    guard curl.status == 200 || curl.status == 206 else { return .consumed }
+    let offset = position ?? (curl.status == 206 ? start : 0)
+    guard position != nil || curl.status == 206 || ftruncate(descriptor, 0) == 0,
+      lseek(descriptor, off_t(offset), SEEK_SET) >= 0, FileDescriptors.write(all: bytes, to: descriptor)
+    else {
+      writeError = errno
+      return .abort
     }
-    guard let position else { return 0 }
-    var written = 0
-    while written < count {
-      let moved = pwrite(descriptor, data + written, count - written, off_t(position + written))
-      if moved < 0 && errno == EINTR { continue }
-      guard moved > 0 else { return refuse(moved < 0 ? errno : ENOSPC) }
-      written += moved
-    }
-    self.position = position + count
-    return count
-  }
-
-  private func refuse(_ error: Int32) -> Int {
-    writeError = error
-    return 0
+    position = offset + bytes.count
+    return .consumed
   }
 
   /// Called with each piece, and once a second if none comes.
   ///
   /// - Parameter expected: How many bytes the body has; 0: the server does not say.
-  private func goesOn(expecting expected: Int) -> Bool {
+  private func shouldContinue(expecting expected: Int) -> Bool {
     // libcurl's own limit looks at the last five seconds together, and so ends later than it is told.
     isSilent = clock.now - lastMove > .seconds(silence)
     guard !isSilent, stop.reason == nil else { return false }
     if let position {
-      let isRest = quorate_curl_long(easy, CURLINFO_RESPONSE_CODE) == 206
+      let isRest = curl.status == 206
       report(position, expected > 0 ? expected + (isRest ? start : 0) : nil)
     }
     return true
   }
 
   private func failure(_ code: CURLcode) -> Outcome {
-    let own = String(cString: errorText)
-    let text = own.isEmpty ? String(cString: curl_easy_strerror(code)) : own
+    let text = curl.message(for: code)
     // With https, a proxy that refuses the connection answers instead of the server.
-    let proxyStatus = quorate_curl_long(easy, CURLINFO_HTTP_CONNECTCODE)
+    let proxyStatus = quorate_curl_long(curl.easy, CURLINFO_HTTP_CONNECTCODE)
     if proxyStatus == 407 { return .refused(status: 407) }
     if proxyStatus >= 300 { return .unreachable(why: text) }
     switch code {

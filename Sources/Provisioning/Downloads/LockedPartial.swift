@@ -34,11 +34,7 @@ final class LockedPartial {
         report(Self.size(of: descriptor))
       }
       // Its last owner may have renamed or removed it while this waited.
-      var own = stat()
-      var named = stat()
-      if fstat(descriptor, &own) == 0, stat(partial, &named) == 0, own.st_ino == named.st_ino,
-        own.st_dev == named.st_dev
-      {
+      if FileDescriptors.isFile(descriptor, at: partial) {
         self.descriptor = descriptor
         return
       }

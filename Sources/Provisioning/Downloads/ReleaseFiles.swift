@@ -3,7 +3,7 @@ internal import QuorateCore
 /// Where files of releases come from: the projects' servers, a mirror of them, or a bundle.
 protocol ReleaseFiles: Sendable {
   /// A file, on this machine and checked against its published sum. It is fetched once.
-  func file(_ file: ReleaseFile) async throws(RunFailure) -> KeptFile
+  func file(_ file: ReleaseFile) async throws(RunFailure) -> CachedFile
 
   /// Whether a failure of ``file(_:)`` means that this source does not have the file.
   func isAbsence(_ failure: RunFailure) -> Bool
@@ -12,7 +12,7 @@ protocol ReleaseFiles: Sendable {
   /// themselves.
   ///
   /// - Parameter architecture: As registries name it: `amd64`.
-  func image(_ name: String, architecture: String) async throws(RunFailure) -> KeptFile?
+  func image(_ name: String, architecture: String) async throws(RunFailure) -> CachedFile?
 
   /// What `versions.json` says at the root of a mirror or bundle: which versions of programs it has (`containerd`: `1.7.27`).
   /// Empty if there is none.
@@ -29,7 +29,7 @@ extension ReleaseFiles {
   /// A file, or the first of its substitutes that this source has.
   ///
   /// - Throws: The failure for the file itself, if the source has none of them.
-  func available(_ wanted: ReleaseFile) async throws(RunFailure) -> (release: ReleaseFile, kept: KeptFile) {
+  func available(_ wanted: ReleaseFile) async throws(RunFailure) -> (release: ReleaseFile, kept: CachedFile) {
     do throws(RunFailure) { return (wanted, try await file(wanted)) } catch let absence {
       guard isAbsence(absence) else { throw absence }
       for substitute in wanted.substitutes {
@@ -64,7 +64,7 @@ struct ReleaseFile: Sendable, Codable, Hashable {
 }
 
 /// A file on this machine whose content is known.
-struct KeptFile: Sendable, Codable, Hashable {
+struct CachedFile: Sendable, Codable, Hashable {
   /// Its absolute path.
   var path: String
   /// The SHA-256 of its content, lower-case hexadecimal.

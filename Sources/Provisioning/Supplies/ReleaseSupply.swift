@@ -6,14 +6,14 @@ internal import QuorateCore
 struct ReleaseSupply: ProgramSupply {
   /// Gets files out of an archive, by their names there.
   typealias Unpacking =
-    @Sendable (_ names: [String], _ archive: KeptFile) async throws(RunFailure) -> [String: KeptFile]
+    @Sendable (_ names: [String], _ archive: CachedFile) async throws(RunFailure) -> [String: CachedFile]
 
   /// How the names of slots begin. The SHA-256 of the content follows.
   static let slotPrefix = "program:"
 
   private let files: any ReleaseFiles
   private let unpack: Unpacking
-  private let promised: PromisedFiles
+  private let planned: PlannedFiles
 
   /// Makes a supply.
   ///
@@ -24,7 +24,7 @@ struct ReleaseSupply: ProgramSupply {
   init(files: any ReleaseFiles, cacheFolder: String? = nil, unpack: @escaping Unpacking) {
     self.files = files
     self.unpack = unpack
-    promised = PromisedFiles(cacheFolder: cacheFolder)
+    planned = PlannedFiles(cacheFolder: cacheFolder)
   }
 
   /// Likewise, with the system's `tar`.
@@ -35,7 +35,7 @@ struct ReleaseSupply: ProgramSupply {
   init(files: any ReleaseFiles, cacheFolder: String) {
     let archives = ArchiveMembers(folder: cacheFolder)
     self.init(files: files, cacheFolder: cacheFolder) {
-      (names: [String], archive: KeptFile) async throws(RunFailure) -> [String: KeptFile] in
+      (names: [String], archive: CachedFile) async throws(RunFailure) -> [String: CachedFile] in
       try await archives.members(names, of: archive)
     }
   }
@@ -86,7 +86,7 @@ struct ReleaseSupply: ProgramSupply {
   }
 
   func open(_ slot: String) async throws(RunFailure) -> (descriptor: Int32, count: Int) {
-    try promised.open(slot.hasPrefix(Self.slotPrefix) ? String(slot.dropFirst(Self.slotPrefix.count)) : "")
+    try planned.open(slot.hasPrefix(Self.slotPrefix) ? String(slot.dropFirst(Self.slotPrefix.count)) : "")
   }
 
   /// Fetches a program, and adds those of its files that go to the host.
@@ -98,11 +98,11 @@ struct ReleaseSupply: ProgramSupply {
     let version = release.githubRelease?.version ?? version
     let parts = program.parts(version, architecture)
     let members = parts.compactMap(\.member)
-    var unpacked: [String: KeptFile] = [:]
+    var unpacked: [String: CachedFile] = [:]
     if !members.isEmpty { unpacked = try await unpack(members, published) }
     var bytes = 0
     for part in parts {
-      let content: KeptFile? = if let member = part.member { unpacked[member] } else { published }
+      let content: CachedFile? = if let member = part.member { unpacked[member] } else { published }
       guard let content else {
         throw RunFailure(
           code: "install.archive", what: "\(release.name) has no \(part.member ?? part.path)",
@@ -140,8 +140,8 @@ struct ReleaseSupply: ProgramSupply {
     result.removal.before.insert(RuntimeCommands.removeImages(imported, at: system.runtimeEndpoint), at: 0)
   }
 
-  private func promise(_ file: KeptFile) -> String {
-    promised.add(file)
+  private func promise(_ file: CachedFile) -> String {
+    planned.add(file)
     return Self.slotPrefix + file.sha256
   }
 }

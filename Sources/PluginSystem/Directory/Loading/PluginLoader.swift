@@ -64,7 +64,7 @@ public struct PluginLoader: Sendable {
     do throws(PluginFault) {
       carrier = try await start(manifest, file, as: kind, secrets, log)
     } catch {
-      if Self.isMisdeed(error.kind) {
+      if Self.isViolation(error.kind) {
         let why = error.description
         let isAside = await DetachedThread.value { quarantine(plugin, file, why: why) }
         if isAside != true, let obstacle = quarantine.obstacle {
@@ -91,11 +91,7 @@ public struct PluginLoader: Sendable {
   public func check(_ plugin: FoundPlugin) async throws(PluginFault) { _ = try await checked(plugin) }
 
   private func checked(_ plugin: FoundPlugin) async throws(PluginFault) -> OpenedPlugin {
-    let opened = await DetachedThread.value { () -> Result<OpenedPlugin, PluginFault> in
-      do throws(PluginFault) { return .success(try open(plugin)) } catch { return .failure(error) }
-    }
-    guard let opened else { throw PluginFault(plugin: plugin.name, .noThreads) }
-    return try opened.get()
+    try await PluginFault.onThread(of: plugin.name) { () throws(PluginFault) in try open(plugin) }
   }
 
   /// Asks a plugin who it is, in a process of its own wherever it is to run, and ends it.
@@ -263,11 +259,11 @@ public struct PluginLoader: Sendable {
 
   /// Whether a plugin broke a rule while loading, and will do so again. Not if it is merely incompatible, ended by
   /// itself, was slow or was killed: something that it needs may be missing, or the machine busy or out of memory.
-  private static func isMisdeed(_ kind: PluginFault.Kind) -> Bool {
+  private static func isViolation(_ kind: PluginFault.Kind) -> Bool {
     switch kind {
     case .crashed(let signal): !["KILL", "TERM", "HUP", "INT"].contains(signal)
     case .garbage, .tooLarge, .repliedTwice, .repliedUnasked: true
-    case .ended(let fault): isMisdeed(fault.kind)
+    case .ended(let fault): isViolation(fault.kind)
     default: false
     }
   }

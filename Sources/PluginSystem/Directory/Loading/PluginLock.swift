@@ -99,7 +99,9 @@ public struct PluginLock: Sendable, Hashable {
   ///
   /// - Returns: nil if there is no file; otherwise the same as ``read(file:bytes:)``.
   public static func read(_ path: String, arguments: String = "") -> (lock: PluginLock?, findings: [Finding])? {
-    guard OperatorFiles().exists(path) else { return nil }
+    // A file that cannot be looked at, or a link that leads nowhere, is an error: without a lock, any plugin loads.
+    var status = stat()
+    if lstat(path, &status) != 0, errno == ENOENT || errno == ENOTDIR { return nil }
     do throws(RunFailure) {
       return read(file: path, bytes: try OperatorFiles().read(path, limit: 1 << 20), arguments: arguments)
     } catch {

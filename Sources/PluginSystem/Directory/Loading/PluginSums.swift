@@ -14,19 +14,13 @@ extension PluginLoader {
   ///
   /// - Throws: ``PluginFault`` when it would not be loaded.
   public func sums(of plugin: FoundPlugin) async throws(PluginFault) -> PluginSums {
-    let result = await DetachedThread.value { () -> Result<PluginSums, PluginFault> in
-      do throws(PluginFault) {
-        let opened = try open(plugin)
-        guard let manifest = plugin.manifestSum(), let file = opened.sha256 else {
-          throw PluginFault(plugin: plugin.name, .refused(why: "its files cannot be read", fix: "check the disk"))
-        }
-        return .success(PluginSums(manifest: manifest, file: file))
-      } catch { return .failure(error) }
+    try await PluginFault.onThread(of: plugin.name) { () throws(PluginFault) in
+      let opened = try open(plugin)
+      guard let manifest = plugin.manifestSum(), let file = opened.sha256 else {
+        throw PluginFault(plugin: plugin.name, .refused(why: "its files cannot be read", fix: "check the disk"))
+      }
+      return PluginSums(manifest: manifest, file: file)
     }
-    guard let result else {
-      throw PluginFault(plugin: plugin.name, .noThreads)
-    }
-    return try result.get()
   }
 }
 
@@ -44,8 +38,8 @@ extension PluginSearch {
 
   /// The manifests in a folder, by their absolute paths.
   public static func manifests(in folder: String) -> [String] {
-    guard let opened = try? TrustedFolder(folder) else { return [] }
-    return opened.names().filter { name in
+    guard let opened = try? TrustedFolder(folder), let names = try? opened.names() else { return [] }
+    return names.filter { name in
       name.hasSuffix(PluginManifest.suffix) && !name.hasPrefix(".")
         && !read(name, in: opened, PluginPlace(.option, folder)).isConfiguration
     }.map { folder + "/" + $0 }

@@ -63,7 +63,7 @@ public struct ManifestReader {
     checkCarrier(pluginFile, kinds: kinds ?? [])
     let sha256 = checkedSum(value["sha256"].string)
     let limits = limits(value["limits"])
-    checkBelonging(value, kinds: kinds ?? [])
+    checkApplicability(value, kinds: kinds ?? [])
     var reader = SettingDescriptionReader(document: document)
     let settings = reader.object(value["settings"], at: "settings")
     findings += reader.findings
@@ -279,7 +279,7 @@ public struct ManifestReader {
     }
   }
 
-  private mutating func checkBelonging(_ value: SettingsValue, kinds: [PluginKind]) {
+  private mutating func checkApplicability(_ value: SettingsValue, kinds: [PluginKind]) {
     if value["wraps"].string != nil, kinds.contains(.transport) {
       error(
         "kinds", at: "wraps", "`wraps` is set, but the plugin is a transport",

@@ -13,13 +13,7 @@ struct SettingDescriptionReader {
     var keys: [SchemaKey] = []
     for name in document.keys(of: value, at: path) {
       let inner = ConfigurationPositions.path(path, key: name)
-      let isPlain = name.utf8.allSatisfy { byte in
-        switch byte {
-        case 97...122, 65...90, 48...57, 45, 95: true
-        default: false
-        }
-      }
-      guard isPlain, !name.hasPrefix("-") else {
+      guard name.isAlphanumeric(or: "-_"), !name.hasPrefix("-") else {
         error(
           at: inner, isKey: true, "`\(name)` is not a valid setting name",
           why: "it consists of letters, digits, `-` and `_`", fix: "choose another name")
@@ -82,7 +76,7 @@ struct SettingDescriptionReader {
     let name: String?
     if let text = value.string { name = text } else { name = value["type"].string }
     guard let name, let type = SettingTypeName(rawValue: name) else { return nil }
-    checkBelonging(value, type, at: path)
+    checkApplicability(value, type, at: path)
     if let form = type.form { return .string(form: form) }
     switch type {
     case .scalar: return .scalar(form: TextForm.text)
@@ -117,7 +111,7 @@ struct SettingDescriptionReader {
   }
 
   /// Keys that say something of other types only.
-  private mutating func checkBelonging(_ value: SettingsValue, _ type: SettingTypeName, at path: String) {
+  private mutating func checkApplicability(_ value: SettingsValue, _ type: SettingTypeName, at path: String) {
     let owners: [(key: String, types: [SettingTypeName])] = [
       ("words", [.oneOf]), ("minimum", [.integer]), ("maximum", [.integer]), ("of", [.list, .map]),
       ("keys", [.object]),

@@ -33,7 +33,11 @@ public struct PluginSearch: Sendable {
         continue
       }
       let folder: TrustedFolder
-      do throws(TrustedFolder.Failure) { folder = try TrustedFolder(place.path) } catch {
+      let files: [String]
+      do throws(TrustedFolder.Failure) {
+        folder = try TrustedFolder(place.path)
+        files = try folder.names()
+      } catch {
         searched.isRead = false
         if case .absent = error { searched.exists = false }
         searched.findings = Self.findings(of: error, at: place)
@@ -42,7 +46,7 @@ public struct PluginSearch: Sendable {
       guard !known.contains(folder.identity) else { continue }
       known.append(folder.identity)
       searched.findings = folder.faults
-      for file in folder.names() {
+      for file in files {
         guard file.hasSuffix(PluginManifest.suffix), !file.hasPrefix(".") else {
           if file.hasSuffix(".yml") { searched.findings.append(Self.otherSuffix(place.path + "/" + file)) }
           continue

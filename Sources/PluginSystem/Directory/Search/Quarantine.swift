@@ -71,11 +71,8 @@ public struct Quarantine: Sendable {
   /// Reads, changes and replaces the file, locked against others.
   private func change(_ body: (inout [String: QuarantineEntry]) -> Void) -> Bool {
     guard let path else { return false }
-    var folder = ""
-    for part in path.split(separator: "/").dropLast() {
-      folder += "/" + part
-      mkdir(folder, 0o700)
-    }
+    let folder = path.split(separator: "/").dropLast().map { "/" + $0 }.joined()
+    OperatorFiles.makeFolders(folder)
     let lock = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
     guard lock >= 0 else { return false }
     defer { close(lock) }

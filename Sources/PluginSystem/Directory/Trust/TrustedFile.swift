@@ -25,7 +25,7 @@ final class TrustedFile: Sendable {
     guard fstat(descriptor.number, &status) == 0 else {
       throw FindingsError(Self.finding(of: errno, path: path, at: position))
     }
-    let standing = FileStanding(status, path: path)
+    let standing = FileOwnership(status, path: path)
     guard standing.isFile else {
       throw FindingsError(
         Finding(
@@ -39,19 +39,14 @@ final class TrustedFile: Sendable {
   }
 
   /// Its path without links.
-  var realPath: String? { FileStanding.realPath(of: descriptor.number) }
+  var realPath: String? { FileOwnership.realPath(of: descriptor.number) }
 
   /// Reads it whole.
   ///
   /// - Parameter limit: The most bytes; one more is read, so that it shows.
-  func read(limit: Int) -> [UInt8] {
-    var bytes: [UInt8] = []
-    var chunk = [UInt8](repeating: 0, count: min(limit + 1, 64 << 10))
-    while bytes.count <= limit {
-      let count = pread(descriptor.number, &chunk, chunk.count, off_t(bytes.count))
-      if count < 0 && errno == EINTR { continue }
-      guard count > 0 else { break }
-      bytes.append(contentsOf: chunk[..<count])
+  func read(limit: Int) throws(FindingsError) -> [UInt8] {
+    guard let bytes = FileDescriptors.read(limit + 1, from: descriptor.number) else {
+      throw FindingsError(Self.finding(of: errno, path: path, at: nil))
     }
     return bytes
   }

@@ -37,35 +37,21 @@ final class TrustedFolder: Sendable {
     var status = stat()
     guard fstat(number, &status) == 0 else { throw .system(errno) }
     identity = [UInt64(status.st_dev), UInt64(status.st_ino)]
-    realPath = FileStanding.realPath(of: number) ?? path
-    var faults = FileStanding(status, path: path).faults() + FileStanding.faults(around: path)
+    realPath = FileOwnership.realPath(of: number) ?? path
+    var faults = FileOwnership(status, path: path).faults() + FileOwnership.faults(around: path)
     // If links led here, the parents of each link and of its target are checked too.
     if realPath != path {
-      for place in FileStanding.links(on: path) + [realPath] {
-        for fault in FileStanding.faults(around: place) where !faults.contains(fault) { faults.append(fault) }
+      for place in FileOwnership.links(on: path) + [realPath] {
+        for fault in FileOwnership.faults(around: place) where !faults.contains(fault) { faults.append(fault) }
       }
     }
     self.faults = faults
   }
 
   /// The names of the files in it, sorted.
-  func names() -> [String] {
-    let copy = fcntl(descriptor.number, F_DUPFD_CLOEXEC, 3)
-    guard copy >= 0 else { return [] }
-    guard let stream = fdopendir(copy) else {
-      close(copy)
-      return []
-    }
-    defer { closedir(stream) }
-    rewinddir(stream)
-    var names: [String] = []
-    while let entry = readdir(stream) {
-      let name = withUnsafePointer(to: &entry.pointee.d_name) {
-        $0.withMemoryRebound(to: CChar.self, capacity: 256) { String(cString: $0) }
-      }
-      if name != "." && name != ".." { names.append(name) }
-    }
-    return names.sorted()
+  func names() throws(Failure) -> [String] {
+    guard let names = OperatorFiles().names(in: "/proc/self/fd/\(descriptor.number)") else { throw .system(errno) }
+    return names
   }
 
   /// Opens a file below it.
@@ -88,7 +74,7 @@ final class TrustedFolder: Sendable {
     guard let real = file.realPath, real.hasPrefix(realPath == "/" ? "/" : realPath + "/") else {
       throw FindingsError(Self.finding(of: EXDEV, path: full, folder: path, at: position))
     }
-    let faults = FileStanding.faults(around: real, below: realPath, at: position)
+    let faults = FileOwnership.faults(around: real, below: realPath, at: position)
     if !faults.isEmpty { throw FindingsError(faults) }
     return file
   }

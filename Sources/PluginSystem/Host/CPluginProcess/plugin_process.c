@@ -17,10 +17,6 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-int quorate_socket_pair(int ends[2]) {
-  return socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) == 0 ? 0 : errno;
-}
-
 int quorate_memory_file(void) {
   int descriptor = memfd_create("quorate", MFD_CLOEXEC);
   return descriptor < 0 ? -errno : descriptor;

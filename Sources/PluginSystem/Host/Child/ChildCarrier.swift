@@ -37,7 +37,7 @@ public final class ChildCarrier: PluginCarrier {
 
   /// Who the plugin says it is.
   public let identity: PluginIdentity
-  private let desk: CallDesk
+  private let pending: PendingCalls
   private let child: PluginChild
   /// Whether it may start programs.
   public let mayStartPrograms: Bool
@@ -78,38 +78,31 @@ public final class ChildCarrier: PluginCarrier {
     log: @escaping @Sendable (PluginLogLine) -> Void
   ) async throws(PluginFault) -> ChildCarrier {
     let name = file.name
-    let noThread = PluginFault(plugin: name, .noThreads)
-    let started = await DetachedThread.value { () -> Result<PluginChild, PluginFault> in
-      do throws(PluginFault) { return .success(try PluginChild(program: program, kind: kind, plugin: name)) } catch {
-        return .failure(error)
-      }
+    let child = try await PluginFault.onThread(of: name) { () throws(PluginFault) in
+      try PluginChild(program: program, kind: kind, plugin: name)
     }
-    guard let started else { throw noThread }
-    let child = try started.get()
-    let desk = CallDesk(plugin: name, canEnd: true)
-    let questions = SecretQuestions(source: secrets, kind: kind, desk: desk, log: log)
+    let pending = PendingCalls(plugin: name, canEnd: true)
+    let questions = SecretRequests(source: secrets, kind: kind, pending: pending, log: log)
     let mayStartPrograms = limits.mayStartPrograms
-    guard DetachedThread.start({ listen(to: child, desk, questions, mayStartPrograms: mayStartPrograms, log) }) else {
+    guard DetachedThread.start({ listen(to: child, pending, questions, mayStartPrograms: mayStartPrograms, log) })
+    else {
       child.process.kill()
       _ = child.process.reap(within: .zero)
-      throw noThread
+      throw PluginFault(plugin: name, .noThreads)
     }
-    let order = LoadOrder(
-      library: file.path, kind: kind, hostVersion: hostVersion, memoryBytes: limits.memoryBytes,
-      openFiles: limits.openFiles, mayStartPrograms: limits.mayStartPrograms,
-      mayGainPrivileges: limits.mayGainPrivileges)
+    let order = LoadRequest(library: file.path, kind: kind, hostVersion: hostVersion, limits: ProcessLimits(limits))
     do throws(PluginFault) {
       let body = (try? JSONEncoder().encode(order)).map { Array($0) } ?? []
-      let reply = try await desk.perform(
+      let reply = try await pending.perform(
         PluginFault.loading, deadline: limits.loading,
-        way(
+        channel(
           to: child,
           Frame(form: .load, message: PluginMessage(body: body, descriptors: file.descriptor.map { [$0] } ?? []))))
       guard let identity = try? JSONDecoder().decode(PluginIdentity.self, from: Data(reply.message.body)) else {
         throw PluginFault(plugin: name, .garbage(why: "it wrote to the connection of its process"))
       }
-      desk.name = identity.id
-      return ChildCarrier(identity: identity, desk: desk, child: child, mayStartPrograms: mayStartPrograms)
+      pending.name = identity.id
+      return ChildCarrier(identity: identity, pending: pending, child: child, mayStartPrograms: mayStartPrograms)
     } catch {
       // Nothing is left of a plugin that did not load.
       child.process.kill()
@@ -117,10 +110,10 @@ public final class ChildCarrier: PluginCarrier {
     }
   }
 
-  private init(identity: PluginIdentity, desk: CallDesk, child: PluginChild, mayStartPrograms: Bool) {
+  private init(identity: PluginIdentity, pending: PendingCalls, child: PluginChild, mayStartPrograms: Bool) {
     self.mayStartPrograms = mayStartPrograms
     self.identity = identity
-    self.desk = desk
+    self.pending = pending
     self.child = child
   }
 
@@ -137,28 +130,28 @@ public final class ChildCarrier: PluginCarrier {
     if let excess = message.excess { throw PluginFault(plugin: identity.id, call: function, .notAsked(why: excess)) }
     let frame = Frame(
       form: .call, code: UInt32(clamping: deadline?.milliseconds ?? 0), name: function, message: message)
-    return try await desk.perform(function, deadline: deadline, Self.way(to: child, frame))
+    return try await pending.perform(function, deadline: deadline, Self.channel(to: child, frame))
   }
 
   /// Asks the plugin nothing more, and ends its process.
   public func end(_ fault: PluginFault) {
-    desk.end(fault, call: 0)
+    pending.end(fault, call: 0)
     child.end()
   }
 
   /// Ends the plugin's process; after five seconds it is made to.
   public func close() async {
-    desk.end(PluginFault(plugin: identity.id, .closed))
+    pending.end(PluginFault(plugin: identity.id, .closed))
     child.socket.queue(Frame(form: .close))
     _ = await DetachedThread.value { [child] in
       if !child.process.awaitReaped(within: PluginLimits.grace) { child.end() }
     }
   }
 
-  private static func way(to child: PluginChild, _ frame: Frame) -> CallDesk.Way {
+  private static func channel(to child: PluginChild, _ frame: Frame) -> PendingCalls.Channel {
     let socket = child.socket
     // What the child does not take is noticed by the thread that listens.
-    return CallDesk.Way(
+    return PendingCalls.Channel(
       ask: { call in
         var frame = frame
         frame.call = call
@@ -170,7 +163,7 @@ public final class ChildCarrier: PluginCarrier {
 
   /// Takes what the child tells, until it ends, and says why it did.
   private static func listen(
-    to child: PluginChild, _ desk: CallDesk, _ questions: SecretQuestions, mayStartPrograms: Bool,
+    to child: PluginChild, _ pending: PendingCalls, _ questions: SecretRequests, mayStartPrograms: Bool,
     _ log: @Sendable (PluginLogLine) -> Void
   ) {
     var fault: PluginFault.Kind?
@@ -185,37 +178,30 @@ public final class ChildCarrier: PluginCarrier {
     }
     if fault != nil { child.process.kill() }
     let ending = child.process.reap(within: PluginLimits.grace)
-    let kind: PluginFault.Kind =
-      switch (fault, ending) {
-      case (let fault?, _): fault
-      case (nil, .exited(let status)): .exited(status: status)
-      case (nil, .signalled(let signal)): .crashed(signal: signal)
-      case (nil, .outOfMemory): .outOfMemory
-      case (nil, .killed): .garbage(why: "it closed the connection of its process")
-      }
+    let kind = fault ?? ending.fault(ifKilled: "it closed the connection of its process")
     let said: String? =
       switch kind {
-      case .crashed, .exited: child.errors.lastWords()
+      case .crashed, .exited: child.errors.crashOutput()
       default: nil
       }
-    desk.end(PluginFault(plugin: desk.name, kind, said: said, mayStartPrograms: mayStartPrograms))
+    pending.end(PluginFault(plugin: pending.name, kind, said: said, mayStartPrograms: mayStartPrograms))
   }
 
   private static func take(
-    _ frame: Frame, _ child: PluginChild, _ questions: SecretQuestions, _ log: @Sendable (PluginLogLine) -> Void
+    _ frame: Frame, _ child: PluginChild, _ questions: SecretRequests, _ log: @Sendable (PluginLogLine) -> Void
   ) throws(FrameSocket.Ending) {
-    let desk = questions.desk
+    let pending = questions.pending
     switch frame.form {
     case .reply:
       guard let status = CarriedReply.Status(rawValue: frame.code) else {
         throw .garbage("an answer with the status \(frame.code)")
       }
-      desk.answer(frame.call, CarriedReply(status: status, message: frame.message))
+      pending.answer(frame.call, CarriedReply(status: status, message: frame.message))
     case .fault:
       guard let fault = try? JSONDecoder().decode(PluginFault.self, from: Data(frame.message.body)) else {
         throw .garbage("a fault that cannot be read")
       }
-      desk.end(fault, call: frame.call)
+      pending.end(fault, call: frame.call)
       child.process.kill()
     case .line, .progress:
       log(PluginLogLine(level: frame.code, isProgress: frame.form == .progress, bytes: frame.message.body))
@@ -239,10 +225,7 @@ private struct PluginChild: Sendable {
 
   /// Starts it. Blocks for some milliseconds.
   init(program: String, kind: PluginKind, plugin: String) throws(PluginFault) {
-    var ends: [Int32] = [-1, -1]
-    let failure = quorate_socket_pair(&ends)
-    guard failure == 0 else { throw PluginFault(plugin: plugin, .notStarted(why: String(cString: strerror(failure)))) }
-    let (ours, theirs) = (OwnedDescriptor(owning: ends[0]), OwnedDescriptor(owning: ends[1]))
+    let (ours, theirs) = try OwnedDescriptor.socketPair(for: plugin)
     let nothing = try PluginProcess.nothing(plugin: plugin)
     let (errors, words) = try ErrorReader.start(plugin: plugin)
     self.errors = errors

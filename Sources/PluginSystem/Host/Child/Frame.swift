@@ -10,7 +10,7 @@ internal import QuoratePluginMessages
 struct Frame: Sendable {
   /// What it says.
   enum Form: UInt32, Sendable {
-    /// To the child: load this library (the body is a ``LoadOrder``, together with its descriptor if it is open).
+    /// To the child: load this library (the body is a ``LoadRequest``, together with its descriptor if it is open).
     case load = 1
     /// To the child: `name` is asked; the body is the question, the code is the deadline in milliseconds.
     case call = 2
@@ -96,19 +96,28 @@ struct Frame: Sendable {
 }
 
 /// What a child is told to load.
-struct LoadOrder: Sendable, Codable {
+struct LoadRequest: Sendable, Codable {
   /// The library's file.
   var library: String
   /// What it is to be.
   var kind: PluginKind
   /// The version of Quorate.
   var hostVersion: String
-  /// The most memory that the process may map, in bytes; 0: no limit.
+  var limits: ProcessLimits
+}
+
+/// The part of ``ChildCarrier/Limits`` that a plugin's process applies to itself.
+struct ProcessLimits: Sendable, Codable {
   var memoryBytes: UInt64
-  /// The most descriptors that it may have open; 0: no limit.
   var openFiles: UInt64
-  /// Whether it may start programs.
   var mayStartPrograms: Bool
-  /// Whether those may act as another user.
   var mayGainPrivileges: Bool
+}
+
+extension ProcessLimits {
+  init(_ limits: ChildCarrier.Limits) {
+    self.init(
+      memoryBytes: limits.memoryBytes, openFiles: limits.openFiles, mayStartPrograms: limits.mayStartPrograms,
+      mayGainPrivileges: limits.mayGainPrivileges)
+  }
 }

@@ -139,7 +139,7 @@ final class FrameSocket: Sendable {
     var filled = 0
     while filled < buffer.count {
       let rest = UnsafeMutableRawBufferPointer(rebasing: buffer[filled...])
-      guard isMoreToCome() else { return .closed }
+      guard waitForInput() else { return .closed }
       var numbers = [Int32](repeating: -1, count: Int(QUORATE_DESCRIPTORS_MAX))
       var numberCount = 0
       let count = quorate_receive(descriptor.number, rest.baseAddress, rest.count, &numbers, &numberCount)
@@ -153,7 +153,7 @@ final class FrameSocket: Sendable {
   /// Waits until something can be read, the end included.
   ///
   /// - Returns: false when the other process has ended and nothing of it is left.
-  private func isMoreToCome() -> Bool {
+  private func waitForInput() -> Bool {
     guard let peerEnd else { return true }
     var waited = [
       pollfd(fd: descriptor.number, events: Int16(POLLIN), revents: 0),

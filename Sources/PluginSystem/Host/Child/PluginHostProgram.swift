@@ -16,20 +16,18 @@ public enum PluginHostProgram {
   /// - Parameter arguments: All arguments of the process.
   public static func run(ifMeantBy arguments: [String]) async {
     guard arguments.dropFirst().first == argument else { return }
-    if let order = ExecutableOrder(arguments.dropFirst(2)) { become(order) }
+    if let order = ExecRequest(arguments.dropFirst(2)) { become(order) }
     if arguments.count == 2 { await run() }
   }
 
   /// Limits this process, and becomes an executable; if that fails, prints why.
-  private static func become(_ order: ExecutableOrder) -> Never {
+  private static func become(_ order: ExecRequest) -> Never {
     var failure = quorate_end_with_parent(order.parent)
     // There is no one left to tell.
     if failure == ESRCH { exit(127) }
     if failure == 0 {
       do throws(Unconfined) {
-        if let warning = try confine(
-          order.memoryBytes, order.openFiles, order.mayStartPrograms, order.mayGainPrivileges, mayExec: true)
-        {
+        if let warning = try confine(to: order.limits, mayExec: true) {
           say("{\"log\":\"\(warning)\",\"level\":\"warning\"}")
         }
       } catch { failure = error.number }
@@ -72,9 +70,7 @@ public enum PluginHostProgram {
     let file = open(path, O_RDONLY | O_CLOEXEC)
     guard file >= 0 else { return nil }
     defer { close(file) }
-    var start = [UInt8](repeating: 0, count: 128)
-    let count = pread(file, &start, start.count, 0)
-    let line = start.prefix(max(0, count)).prefix { $0 != 10 }
+    let line = (FileDescriptors.read(128, from: file) ?? []).prefix { $0 != 10 }
     guard line.starts(with: Array("#!".utf8)) else { return nil }
     return String(decoding: line.dropFirst(2).drop { $0 == 32 }.prefix { $0 != 32 }, as: UTF8.self)
   }
@@ -93,12 +89,11 @@ public enum PluginHostProgram {
   /// Limits this process, all of its threads.
   ///
   /// - Returns: What it could not be kept from, a sentence without a full stop; nil: nothing.
-  private static func confine(
-    _ memoryBytes: UInt64, _ openFiles: UInt64, _ mayStartPrograms: Bool, _ mayGainPrivileges: Bool, mayExec: Bool
-  ) throws(Unconfined) -> String? {
-    let limits = quorate_confine(memoryBytes, openFiles)
-    guard limits == 0 else { throw Unconfined(number: limits) }
-    if mayStartPrograms && mayGainPrivileges { return nil }
+  private static func confine(to limits: ProcessLimits, mayExec: Bool) throws(Unconfined) -> String? {
+    let code = quorate_confine(limits.memoryBytes, limits.openFiles)
+    guard code == 0 else { throw Unconfined(number: code) }
+    let mayStartPrograms = limits.mayStartPrograms
+    if mayStartPrograms && limits.mayGainPrivileges { return nil }
     let failure = mayStartPrograms ? quorate_forbid_privileges() : quorate_forbid_processes(mayExec ? 1 : 0)
     if failure == 0 { return nil }
     // A kernel without filters, or a machine whose system calls are not known: the other limits still hold.
@@ -129,7 +124,7 @@ public enum PluginHostProgram {
   private static func serve(_ socket: FrameSocket) -> Never {
     var instance: PluginInstance?
     var name = ""
-    let questions = AskedSecrets(socket)
+    let questions = PendingSecrets(socket)
     while true {
       let frame: Frame
       do throws(FrameSocket.Ending) { frame = try socket.receive() } catch {
@@ -165,21 +160,20 @@ public enum PluginHostProgram {
   }
 
   private static func load(
-    _ frame: Frame, _ socket: FrameSocket, _ questions: AskedSecrets
+    _ frame: Frame, _ socket: FrameSocket, _ questions: PendingSecrets
   ) throws(PluginFault) -> (PluginInstance, PluginIdentity) {
-    guard let order = try? JSONDecoder().decode(LoadOrder.self, from: Data(frame.message.body)) else {
+    guard let order = try? JSONDecoder().decode(LoadRequest.self, from: Data(frame.message.body)) else {
       throw PluginFault(plugin: "", .notStarted(why: "its process was not told what to load"))
     }
     let warning: String?
     do throws(Unconfined) {
-      warning = try confine(
-        order.memoryBytes, order.openFiles, order.mayStartPrograms, order.mayGainPrivileges, mayExec: false)
+      warning = try confine(to: order.limits, mayExec: false)
     } catch {
       throw PluginFault(
         plugin: order.library,
         .notStarted(why: "its process cannot be limited: \(String(cString: strerror(error.number)))"))
     }
-    quorate_tell_out_of_memory(order.memoryBytes)
+    quorate_tell_out_of_memory(order.limits.memoryBytes)
     if let warning {
       let level = PluginLogLine.Level.warning.rawValue
       socket.send(Frame(form: .line, code: level, message: PluginMessage(body: Array(warning.utf8))))

@@ -76,6 +76,16 @@ final class PluginProcess: Sendable {
     case outOfMemory
     /// It was alive, and was ended here.
     case killed
+
+    /// - Parameter why: What it did wrong if it had to be killed.
+    func fault(ifKilled why: String) -> PluginFault.Kind {
+      switch self {
+      case .exited(let status): .exited(status: status)
+      case .signalled(let signal): .crashed(signal: signal)
+      case .outOfMemory: .outOfMemory
+      case .killed: .garbage(why: why)
+      }
+    }
   }
 
   /// Waits until it has ended, which its socket or pipe said or it was told to; after the time it is made to. Blocks.

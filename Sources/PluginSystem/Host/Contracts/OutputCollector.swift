@@ -13,61 +13,46 @@ final class OutputCollector: Sendable {
     var isTooLarge = false
   }
 
-  private struct State {
-    var writeEnd: OwnedDescriptor?
-    var collected = Collected()
-    var isDone = false
-    var waiting: CheckedContinuation<Collected, Never>?
-  }
-
   private let limit: Int
   private let readEnd: OwnedDescriptor
   /// Becomes readable when the call is over.
   private let over: (read: OwnedDescriptor, write: OwnedDescriptor)
-  private let state: Mutex<State>
+  private let writeEnd: Mutex<OwnedDescriptor?>
 
   /// Makes a pipe; nil when no descriptors are left.
   init?(limit: Int) {
-    var (ends, signal) = ([Int32](repeating: -1, count: 2), [Int32](repeating: -1, count: 2))
-    guard pipe2(&ends, O_CLOEXEC) == 0 else { return nil }
-    readEnd = OwnedDescriptor(owning: ends[0])
-    state = Mutex(State(writeEnd: OwnedDescriptor(owning: ends[1])))
-    guard pipe2(&signal, O_CLOEXEC) == 0 else { return nil }
-    over = (OwnedDescriptor(owning: signal[0]), OwnedDescriptor(owning: signal[1]))
+    guard let ends = try? OwnedDescriptor.pipe(), let over = try? OwnedDescriptor.pipe() else { return nil }
+    readEnd = ends.read
+    writeEnd = Mutex(ends.write)
+    self.over = over
     self.limit = limit
     _ = fcntl(readEnd.number, F_SETFL, O_NONBLOCK)
   }
 
   /// The end that is written to; it is the taker's alone.
-  func takeWriteEnd() -> OwnedDescriptor { state.withLock { $0.writeEnd.take() } ?? readEnd }
+  func takeWriteEnd() -> OwnedDescriptor { writeEnd.withLock { $0.take() } ?? readEnd }
 
-  /// Starts to collect.
+  /// Collects while a call runs. The call is cancelled if it writes more than the limit.
   ///
-  /// - Parameter tooLarge: Called once, when more was written than is taken.
-  /// - Returns: Whether it was started; false if the system allows no more threads.
-  func start(tooLarge: @escaping @Sendable () -> Void) -> Bool {
-    DetachedThread.start { [self] in
-      let collected = collect(tooLarge)
-      let waiting = state.withLock { state in
-        state.collected = collected
-        state.isDone = true
-        return state.waiting.take()
-      }
-      waiting?.resume(returning: collected)
+  /// - Returns: The call's result and its output; nil if the system allows no more threads.
+  func collect<Value: Sendable, Failure: Error>(
+    during call: @escaping @Sendable () async throws(Failure) -> Value
+  ) async -> (result: Result<Value, Failure>, output: Collected)? {
+    let task = Task { () -> Result<Value, Failure> in
+      var byte: UInt8 = 1
+      defer { _ = write(over.write.number, &byte, 1) }
+      do throws(Failure) { return .success(try await call()) } catch { return .failure(error) }
     }
-  }
-
-  /// What was written until now: the call is over.
-  func finish() async -> Collected {
-    var byte: UInt8 = 1
-    _ = write(over.write.number, &byte, 1)
-    return await withCheckedContinuation { continuation in
-      let done = state.withLock { state -> Collected? in
-        if state.isDone { return state.collected }
-        state.waiting = continuation
-        return nil
-      }
-      if let done { continuation.resume(returning: done) }
+    let output = await DetachedThread.value(of: { self.collect { task.cancel() } }, onCancel: { task.cancel() })
+    guard let output else {
+      task.cancel()
+      return nil
+    }
+    // The plugin may close the pipe long before it answers.
+    return await withTaskCancellationHandler {
+      (await task.value, output)
+    } onCancel: {
+      task.cancel()
     }
   }
 

@@ -51,22 +51,12 @@ public struct RemoteSnapshotStore: SnapshotStore {
     case .collected(let limit):
       guard let collector = OutputCollector(limit: limit) else { throw .noDescriptors(what) }
       let question = GetQuestion(name: request.name, output: collector.takeWriteEnd())
-      let call = Task { [self] in
-        do throws(SnapshotStoreError) {
-          return Result<GetAnswer, SnapshotStoreError>.success(
-            try await ask(.snapshotStoreGet, question, what, deadline: deadline(for: Int64(limit))))
-        } catch { return .failure(error) }
+      let outcome = await collector.collect { () async throws(SnapshotStoreError) in
+        try await ask(.snapshotStoreGet, question, what, deadline: deadline(for: Int64(limit)))
       }
-      guard collector.start(tooLarge: { call.cancel() }) else {
-        call.cancel()
+      guard let (result, collected) = outcome else {
         throw SnapshotStoreError(.failed, what: what, why: "the system allows no more threads")
       }
-      let result = await withTaskCancellationHandler {
-        await call.value
-      } onCancel: {
-        call.cancel()
-      }
-      let collected = await collector.finish()
       if collected.isTooLarge {
         throw SnapshotStoreError(.damaged, what: what, why: "it has more than \(limit) bytes", fix: "look at the file")
       }

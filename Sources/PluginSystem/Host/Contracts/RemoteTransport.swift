@@ -50,25 +50,12 @@ public final class RemoteTransport: Transport {
       return RunReply(status: answer.status, errorOutput: answer.errorOutput)
     case .collected(let limit):
       guard let collector = OutputCollector(limit: limit) else { throw .noDescriptors(host: host) }
-      let call = Task { [self, output = question(collector.takeWriteEnd())] in
-        do throws(TransportError) {
-          return Result<RunAnswer, TransportError>.success(
-            try await ask(.transportRun, output, host, deadline: deadline))
-        } catch { return .failure(error) }
+      let run = question(collector.takeWriteEnd())
+      let outcome = await collector.collect { () async throws(TransportError) in
+        try await self.ask(.transportRun, run, host, deadline: deadline)
       }
-      guard collector.start(tooLarge: { call.cancel() }) else {
-        call.cancel()
-        throw TransportError(.internal, host: host, why: "the system allows no more threads")
-      }
-      let result = await withTaskCancellationHandler {
-        await call.value
-      } onCancel: {
-        call.cancel()
-      }
-      let collected = await collector.finish()
-      if collected.isTooLarge {
-        throw TransportError(.outputTooLarge, host: host, why: "the command wrote more than the caller takes")
-      }
+      guard let (result, collected) = outcome else { throw .noThreads(host: host) }
+      if collected.isTooLarge { throw .outputTooLarge(host: host) }
       let answer = try result.get()
       return RunReply(status: answer.status, output: collected.bytes, errorOutput: answer.errorOutput)
     }
@@ -77,10 +64,7 @@ public final class RemoteTransport: Transport {
   /// Asks for a stream.
   public func stream(to target: StreamTarget, on connection: ConnectionHandle) async throws(TransportError) -> Int32 {
     let name = try name(of: connection)
-    guard case .tcp(let host, let port) = target else {
-      throw TransportError(
-        .unsupported, host: name, why: "a transport from outside opens streams to TCP addresses only")
-    }
+    let (host, port, _) = target.parts
     let answer = try await ask(
       .transportStream, StreamQuestion(connection, host: host, port: port), name, deadline: plugin.deadline)
     let number = withExtendedLifetime(answer) { fcntl(answer.stream.number, F_DUPFD_CLOEXEC, 3) }
@@ -102,9 +86,7 @@ public final class RemoteTransport: Transport {
   }
 
   private func name(of connection: ConnectionHandle) throws(TransportError) -> String {
-    guard let name = names.withLock({ $0[connection] }) else {
-      throw TransportError(.connectionLost, host: "", why: "the connection is closed")
-    }
+    guard let name = names.withLock({ $0[connection] }) else { throw .unknownHandle }
     return name
   }
 
@@ -120,9 +102,7 @@ public final class RemoteTransport: Transport {
         let code = failure.code.flatMap { TransportError.Code(rawValue: $0) } ?? .internal
         throw TransportError(code, host: host, why: failure.why, fix: failure.fix)
       case .fault(let fault):
-        if case .cancelled = fault.kind {
-          throw TransportError(.cancelled, host: host, why: "the call to \(host) was cancelled")
-        }
+        if case .cancelled = fault.kind { throw .cancelled(host: host) }
         throw TransportError(.internal, host: host, why: "\(fault)", fix: fault.fix)
       }
     }
@@ -150,12 +130,5 @@ public final class RemoteTransport: Transport {
       }
     }
     return parts
-  }
-}
-
-extension TransportError {
-  fileprivate static func noDescriptors(host: String) -> TransportError {
-    TransportError(
-      .internal, host: host, why: "no descriptors are left", fix: "raise the limit of open files (ulimit -n)")
   }
 }

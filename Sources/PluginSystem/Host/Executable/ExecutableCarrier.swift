@@ -31,17 +31,11 @@ public final class ExecutableCarrier: PluginCarrier {
         plugin: name,
         .notStarted(why: "a transport answers with file descriptors, so it must be a library, not an executable"))
     }
-    let started = await DetachedThread.value { () -> Result<ExecutableProcess, PluginFault> in
-      do throws(PluginFault) {
-        return .success(
-          try ExecutableProcess(
-            path: file.path, file: file.descriptor, limits: limits, program: program,
-            takesStreams: kind == .snapshotStore, plugin: name))
-      } catch { return .failure(error) }
+    let child = try await PluginFault.onThread(of: name) { () throws(PluginFault) in
+      try ExecutableProcess(
+        path: file.path, file: file.descriptor, limits: limits, program: program, takesStreams: kind == .snapshotStore,
+        plugin: name)
     }
-    let noThread = PluginFault(plugin: name, .noThreads)
-    guard let started else { throw noThread }
-    let child = try started.get()
     let connection = Connection(
       child, plugin: name, kind: kind, mayStartPrograms: limits.mayStartPrograms, secrets: secrets, log)
     // Not `child` itself: it has our end of the input, which the writer alone may keep open.
@@ -50,11 +44,11 @@ public final class ExecutableCarrier: PluginCarrier {
     else {
       child.process.kill()
       _ = child.process.reap(within: .zero)
-      throw noThread
+      throw PluginFault(plugin: name, .noThreads)
     }
     do throws(PluginFault) {
       let identity = try await describe(connection, name, kind, hostVersion, limits.loading)
-      connection.desk.name = identity.id
+      connection.pending.name = identity.id
       return ExecutableCarrier(identity: identity, connection: connection)
     } catch {
       // Nothing is left of a plugin that does not fit.
@@ -86,13 +80,13 @@ public final class ExecutableCarrier: PluginCarrier {
 
   /// Asks the plugin nothing more, and ends its process.
   public func end(_ fault: PluginFault) {
-    connection.desk.end(fault, call: 0)
+    connection.pending.end(fault, call: 0)
     connection.process.kill()
   }
 
   /// Ends the plugin's process; after five seconds it is made to.
   public func close() async {
-    connection.desk.end(PluginFault(plugin: identity.id, .closed))
+    connection.pending.end(PluginFault(plugin: identity.id, .closed))
     connection.writer.close()
     _ = await DetachedThread.value { [connection] in connection.process.awaitReaped(within: PluginLimits.grace) }
   }

@@ -6,7 +6,7 @@ internal import Synchronization
 extension ExecutableCarrier {
   /// The activity of one process: the calls, and what it was asked.
   final class Connection: Sendable {
-    private struct Book {
+    private struct CallLog {
       var asked: [UInt64: String] = [:]
       /// The last calls that were answered, for the name of one that is answered again.
       var answered: [(call: UInt64, function: String)] = []
@@ -14,20 +14,20 @@ extension ExecutableCarrier {
       var questions = 0
     }
 
-    let desk: CallDesk
+    let pending: PendingCalls
     let writer: LineWriter
     let process: PluginProcess
     let mayStartPrograms: Bool
-    private let questions: SecretQuestions
-    private let book = Mutex(Book())
+    private let questions: SecretRequests
+    private let callLog = Mutex(CallLog())
 
     init(
       _ child: ExecutableProcess, plugin: String, kind: PluginKind, mayStartPrograms: Bool,
       secrets: (any SecretSource)?, _ log: @escaping @Sendable (PluginLogLine) -> Void
     ) {
       self.mayStartPrograms = mayStartPrograms
-      desk = CallDesk(plugin: plugin, canEnd: true)
-      questions = SecretQuestions(source: secrets, kind: kind, desk: desk, log: log)
+      pending = PendingCalls(plugin: plugin, canEnd: true)
+      questions = SecretRequests(source: secrets, kind: kind, pending: pending, log: log)
       writer = LineWriter(child.input, streams: child.streams)
       process = child.process
     }
@@ -38,15 +38,16 @@ extension ExecutableCarrier {
     ) async throws(PluginFault) -> CarriedReply {
       guard message.descriptors.isEmpty || writer.takesStreams else {
         throw PluginFault(
-          plugin: desk.name, call: function, .notAsked(why: "an executable is given file descriptors only as a store"))
+          plugin: pending.name, call: function,
+          .notAsked(why: "an executable is given file descriptors only as a store"))
       }
-      if let excess = message.excess { throw PluginFault(plugin: desk.name, call: function, .notAsked(why: excess)) }
+      if let excess = message.excess { throw PluginFault(plugin: pending.name, call: function, .notAsked(why: excess)) }
       let milliseconds = deadline?.milliseconds ?? 0
-      return try await desk.perform(
+      return try await pending.perform(
         function, deadline: deadline,
-        CallDesk.Way(
+        PendingCalls.Channel(
           ask: { [self] call in
-            book.withLock { $0.asked[call] = function }
+            callLog.withLock { $0.asked[call] = function }
             if !writer.ask(call, function, message, deadlineMilliseconds: milliseconds) { process.kill() }
           },
           cancel: { [writer] call in writer.cancel(call) }, end: { [process] in process.kill() }))
@@ -61,7 +62,7 @@ extension ExecutableCarrier {
       var fault: PluginFault.Kind?
       // Whether the fault is a last line without its end: the piece of an answer, maybe.
       var isTorn = false
-      var said = LastWords()
+      var said = CrashOutput()
       var lineCount = 0
       func show(_ level: UInt32, _ isProgress: Bool, _ bytes: some Collection<UInt8>) {
         lineCount += 1
@@ -72,14 +73,14 @@ extension ExecutableCarrier {
           log(PluginLogLine(level: 2, isProgress: false, bytes: Array(text.utf8)))
         }
       }
-      var (isOutputOpen, areWordsOpen) = (true, true)
+      var (isOutputOpen, isErrorOutputOpen) = (true, true)
       // A child may keep both open after its end: then what has already arrived is read, for this long.
       var lastMoment: ContinuousClock.Instant?
-      while isOutputOpen || areWordsOpen {
+      while isOutputOpen || isErrorOutputOpen {
         if let lastMoment, ContinuousClock.now > lastMoment { break }
         var waited = [
           pollfd(fd: isOutputOpen ? lines.number : -1, events: Int16(POLLIN), revents: 0),
-          pollfd(fd: areWordsOpen ? words.number : -1, events: Int16(POLLIN), revents: 0),
+          pollfd(fd: isErrorOutputOpen ? words.number : -1, events: Int16(POLLIN), revents: 0),
           pollfd(fd: lastMoment == nil ? process.end?.number ?? -1 : -1, events: Int16(POLLIN), revents: 0),
         ]
         // Its last words may still come when its output has ended.
@@ -92,7 +93,7 @@ extension ExecutableCarrier {
             said.take(line)
             show(1, false, line)
           }
-          if outcome == .ended { areWordsOpen = false }
+          if outcome == .ended { isErrorOutputOpen = false }
         }
         if waited[0].revents != 0 {
           let isWell = fault == nil
@@ -110,18 +111,11 @@ extension ExecutableCarrier {
           if fault != nil, !isTorn { process.kill() }
         }
       }
-      let ending = process.reap(within: areWordsOpen && lastMoment == nil ? .zero : PluginLimits.grace)
+      let ending = process.reap(within: isErrorOutputOpen && lastMoment == nil ? .zero : PluginLimits.grace)
       // Who crashed while it wrote an answer has crashed.
       if isTorn, ending != .exited(0), ending != .killed { fault = nil }
-      let kind: PluginFault.Kind =
-        switch (fault, ending) {
-        case (let fault?, _): fault
-        case (nil, .exited(let status)): .exited(status: status)
-        case (nil, .signalled(let signal)): .crashed(signal: signal)
-        case (nil, .outOfMemory): .outOfMemory
-        case (nil, .killed): .garbage(why: "it closed its standard output")
-        }
-      desk.end(PluginFault(plugin: desk.name, kind, said: said.text, mayStartPrograms: mayStartPrograms))
+      let kind = fault ?? ending.fault(ifKilled: "it closed its standard output")
+      pending.end(PluginFault(plugin: pending.name, kind, said: said.text, mayStartPrograms: mayStartPrograms))
       writer.close()
     }
 
@@ -130,20 +124,20 @@ extension ExecutableCarrier {
       _ line: UnsafeBufferPointer<UInt8>, _ show: (UInt32, Bool, [UInt8]) -> Void
     ) -> PluginFault.Kind? {
       if line.allSatisfy({ $0 == 32 || $0 == 13 || $0 == 9 }) { return nil }
-      do throws(PluginLine.Wrong) {
+      do throws(PluginLine.Violation) {
         switch try PluginLine.read(line) {
         case .log(let level, let isProgress, let text): show(level, isProgress, text)
         case .question(let number, let purpose, let subject):
-          let open = book.withLock { book in
-            book.questions += 1
-            return book.questions
+          let open = callLog.withLock { callLog in
+            callLog.questions += 1
+            return callLog.questions
           }
           guard open + writer.waiting <= PluginLimits.openQuestions else {
             return .tooLarge(what: "questions that wait for an answer", limit: PluginLimits.openQuestions)
           }
           Task { [self] in
             writer.answer(number, await questions.secret(purpose: purpose, subject: subject))
-            book.withLock { $0.questions -= 1 }
+            callLog.withLock { $0.questions -= 1 }
           }
         case .notStarted(let why): return .notLoadable(why: why)
         case .reply(let call, let reply): return answer(call, reply)
@@ -153,20 +147,20 @@ extension ExecutableCarrier {
     }
 
     private func answer(_ call: UInt64, _ reply: CarriedReply) -> PluginFault.Kind? {
-      let (isAsked, earlier) = book.withLock { book -> (Bool, String?) in
-        if let function = book.asked.removeValue(forKey: call) {
-          book.answered.append((call, function))
-          if book.answered.count > 256 { book.answered.removeFirst() }
+      let (isAsked, earlier) = callLog.withLock { callLog -> (Bool, String?) in
+        if let function = callLog.asked.removeValue(forKey: call) {
+          callLog.answered.append((call, function))
+          if callLog.answered.count > 256 { callLog.answered.removeFirst() }
           return (true, nil)
         }
-        return (false, book.answered.first { $0.call == call }?.function)
+        return (false, callLog.answered.first { $0.call == call }?.function)
       }
       guard isAsked else {
         let kind: PluginFault.Kind = earlier == nil ? .repliedUnasked : .repliedTwice
-        desk.end(PluginFault(plugin: desk.name, call: earlier, kind))
+        pending.end(PluginFault(plugin: pending.name, call: earlier, kind))
         return kind
       }
-      desk.answer(call, reply)
+      pending.answer(call, reply)
       return nil
     }
   }

@@ -25,26 +25,24 @@ struct ExecutableProcess: Sendable {
     path: String, file: OwnedDescriptor?, limits: ChildCarrier.Limits, program: String, takesStreams: Bool,
     plugin: String
   ) throws(PluginFault) {
-    let (input, output, errors) = (try Self.pipe(plugin), try Self.pipe(plugin), try Self.pipe(plugin))
+    let input = try OwnedDescriptor.pipe(for: plugin)
+    let (output, errors) = (try OwnedDescriptor.pipe(for: plugin), try OwnedDescriptor.pipe(for: plugin))
     var descriptors = [input.read, output.write, errors.write]
     if let file { descriptors.append(file) }
     var environment = PluginProcess.environment(for: nil)
     environment[Self.folderVariable] = Self.folder(of: path)
     var streams: OwnedDescriptor?
     if takesStreams {
-      let (ours, theirs) = try Self.socket(plugin)
+      let (ours, theirs) = try OwnedDescriptor.socketPair(for: plugin)
       streams = ours
       environment[Self.streamsVariable] = "\(descriptors.count)"
       descriptors.append(theirs)
     }
+    let order = ExecRequest(
+      parent: getpid(), path: file == nil ? path : "/proc/self/fd/3", limits: ProcessLimits(limits))
     process = try PluginProcess(
-      program: program,
-      arguments: [PluginHostProgram.argument]
-        + ExecutableOrder(
-          parent: getpid(), path: file == nil ? path : "/proc/self/fd/3", memoryBytes: limits.memoryBytes,
-          openFiles: limits.openFiles, mayStartPrograms: limits.mayStartPrograms,
-          mayGainPrivileges: limits.mayGainPrivileges
-        ).arguments, descriptors: descriptors, environment: environment, plugin: plugin)
+      program: program, arguments: [PluginHostProgram.argument] + order.arguments, descriptors: descriptors,
+      environment: environment, plugin: plugin)
     self.input = input.write
     self.output = output.read
     self.errors = errors.read
@@ -65,49 +63,18 @@ struct ExecutableProcess: Sendable {
     return folder.isEmpty ? "/" : folder
   }
 
-  private static func pipe(_ plugin: String) throws(PluginFault) -> (read: OwnedDescriptor, write: OwnedDescriptor) {
-    var ends: [Int32] = [-1, -1]
-    guard pipe2(&ends, O_CLOEXEC) == 0 else {
-      throw PluginFault(plugin: plugin, .notStarted(why: String(cString: strerror(errno))))
-    }
-    return (OwnedDescriptor(owning: ends[0]), OwnedDescriptor(owning: ends[1]))
-  }
-
-  private static func socket(_ plugin: String) throws(PluginFault) -> (ours: OwnedDescriptor, theirs: OwnedDescriptor) {
-    var ends: [Int32] = [-1, -1]
-    let failure = quorate_socket_pair(&ends)
-    guard failure == 0 else { throw PluginFault(plugin: plugin, .notStarted(why: String(cString: strerror(failure)))) }
-    return (OwnedDescriptor(owning: ends[0]), OwnedDescriptor(owning: ends[1]))
-  }
 }
 
 /// The command line of `quorate plugin-host` that makes it an executable.
-struct ExecutableOrder: Sendable, Hashable {
+struct ExecRequest: Sendable {
   /// The number of the process that it ends with.
   var parent: Int32
   /// The executable.
   var path: String
-  /// The most memory that the process may map, in bytes; 0: no limit.
-  var memoryBytes: UInt64
-  /// The most descriptors that it may have open; 0: no limit.
-  var openFiles: UInt64
-  /// Whether it may start programs.
-  var mayStartPrograms: Bool
-  /// Whether it and those may act as another user.
-  var mayGainPrivileges: Bool
+  var limits: ProcessLimits
+}
 
-  /// Makes an order.
-  init(
-    parent: Int32, path: String, memoryBytes: UInt64, openFiles: UInt64, mayStartPrograms: Bool,
-    mayGainPrivileges: Bool = false
-  ) {
-    self.parent = parent
-    self.path = path
-    self.memoryBytes = memoryBytes
-    self.openFiles = openFiles
-    self.mayStartPrograms = mayStartPrograms
-    self.mayGainPrivileges = mayGainPrivileges
-  }
+extension ExecRequest {
 
   /// Reads an order; nil if the arguments are not one.
   init?(_ arguments: some Collection<String>) {
@@ -115,14 +82,15 @@ struct ExecutableOrder: Sendable, Hashable {
     guard words.count == 6, words[0] == "execute", let parent = Int32(words[1]), let memory = UInt64(words[2]),
       let files = UInt64(words[3])
     else { return nil }
-    self.init(
-      parent: parent, path: words[5], memoryBytes: memory, openFiles: files, mayStartPrograms: words[4] != "alone",
+    let limits = ProcessLimits(
+      memoryBytes: memory, openFiles: files, mayStartPrograms: words[4] != "alone",
       mayGainPrivileges: words[4] == "privileged")
+    self.init(parent: parent, path: words[5], limits: limits)
   }
 
   /// The arguments after `plugin-host`.
   var arguments: [String] {
-    let programs = !mayStartPrograms ? "alone" : mayGainPrivileges ? "privileged" : "programs"
-    return ["execute", "\(parent)", "\(memoryBytes)", "\(openFiles)", programs, path]
+    let programs = !limits.mayStartPrograms ? "alone" : limits.mayGainPrivileges ? "privileged" : "programs"
+    return ["execute", "\(parent)", "\(limits.memoryBytes)", "\(limits.openFiles)", programs, path]
   }
 }

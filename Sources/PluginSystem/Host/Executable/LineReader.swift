@@ -1,5 +1,5 @@
-internal import Glibc
 internal import QuorateContracts
+internal import Glibc
 internal import QuoratePluginMessages
 
 /// Lines from a pipe, in memory that is wiped: they may hold secrets. For one thread.
@@ -77,7 +77,7 @@ struct LineReader: ~Copyable {
   }
 
   private static func release(_ memory: UnsafeMutableRawBufferPointer) {
-    if let start = memory.baseAddress { explicit_bzero(start, memory.count) }
+    memory.wipe()
     memory.deallocate()
   }
 }

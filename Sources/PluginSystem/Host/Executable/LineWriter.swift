@@ -133,8 +133,8 @@ final class LineWriter: Sendable {
 
   private static func write(_ part: Part, to descriptor: Int32) -> Bool {
     switch part {
-    case .bytes(let bytes): bytes.withUnsafeBytes { writeAll($0, to: descriptor) }
-    case .secret(let secret): secret.withBytes { writeAll($0, to: descriptor) }
+    case .bytes(let bytes): bytes.withUnsafeBytes { FileDescriptors.write(all: $0, to: descriptor) }
+    case .secret(let secret): secret.withBytes { FileDescriptors.write(all: $0, to: descriptor) }
     case .descriptors(let own, let socket): pass(own, through: socket)
     }
   }
@@ -148,14 +148,4 @@ final class LineWriter: Sendable {
     }
   }
 
-  private static func writeAll(_ bytes: UnsafeRawBufferPointer, to descriptor: Int32) -> Bool {
-    var written = 0
-    while written < bytes.count {
-      let count = Glibc.write(descriptor, bytes.baseAddress.map { $0 + written }, bytes.count - written)
-      if count < 0 && errno == EINTR { continue }
-      guard count > 0 else { return false }
-      written += count
-    }
-    return true
-  }
 }

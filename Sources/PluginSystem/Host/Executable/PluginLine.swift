@@ -5,6 +5,8 @@ internal import QuoratePluginMessages
 
 /// A line that an executable wrote on its standard output.
 enum PluginLine: Sendable {
+  typealias Violation = ReplyReader.Violation
+
   /// The answer to a call.
   case reply(call: UInt64, CarriedReply)
   /// For people.
@@ -14,17 +16,12 @@ enum PluginLine: Sendable {
   /// The executable could not be started: this program itself wrote it, in its place.
   case notStarted(why: String)
 
-  /// What is wrong with a line.
-  struct Wrong: Error {
-    let kind: PluginFault.Kind
-  }
-
   /// The maximum length of a line: a message and all secrets in base64, and the text around them.
   static let longest =
     PluginLimits.message + PluginLimits.secrets * (Base64.encodedCount(PluginLimits.secret) + 4) + 4096
 
   /// Reads a line.
-  static func read(_ line: UnsafeBufferPointer<UInt8>) throws(Wrong) -> PluginLine {
+  static func read(_ line: UnsafeBufferPointer<UInt8>) throws(Violation) -> PluginLine {
     guard let members = JSONMembers(line) else {
       throw garbage("a line on its standard output is not a JSON object" + shown(line))
     }
@@ -38,14 +35,14 @@ enum PluginLine: Sendable {
       guard let question = UInt64(String(decoding: number, as: UTF8.self)), let purpose = members["secret"] else {
         throw garbage("`question` is not a number, or `secret` does not say for what one is asked")
       }
-      let subject = try members["subject"].map { text throws(Wrong) in try self.text(text, "subject") } ?? []
+      let subject = try members["subject"].map { text throws(Violation) in try self.text(text, "subject") } ?? []
       return .question(
         question, purpose: String(decoding: try self.text(purpose, "secret"), as: UTF8.self),
         subject: String(decoding: subject, as: UTF8.self))
     }
     if let text = members["progress"] { return .log(level: 1, isProgress: true, try self.text(text, "progress")) }
     if let text = members["log"] {
-      let level = try members["level"].map { word throws(Wrong) in try number(ofLevel: word) } ?? 1
+      let level = try members["level"].map { word throws(Violation) in try number(ofLevel: word) } ?? 1
       return .log(level: level, isProgress: false, try self.text(text, "log"))
     }
     if let text = members["notStarted"] {
@@ -61,7 +58,7 @@ enum PluginLine: Sendable {
     return ": " + String(decoding: line.prefix(80), as: UTF8.self).debugDescription + (line.count > 80 ? "…" : "")
   }
 
-  private static func reply(_ members: JSONMembers) throws(Wrong) -> CarriedReply {
+  private static func reply(_ members: JSONMembers) throws(Violation) -> CarriedReply {
     let statuses: [String: CarriedReply.Status] = [
       "\"ok\"": .ok, "\"failed\"": .failed, "\"cancelled\"": .cancelled, "\"unknown\"": .unknownFunction,
     ]
@@ -70,7 +67,7 @@ enum PluginLine: Sendable {
     var reply = CarriedReply(status: status)
     if let body = members["message"] {
       guard body.count <= PluginLimits.message else {
-        throw Wrong(kind: .tooLarge(what: "a message of \(body.count) bytes", limit: PluginLimits.message))
+        throw Violation(.tooLarge(what: "a message of \(body.count) bytes", limit: PluginLimits.message))
       }
       reply.message.body = Array(body)
     }
@@ -78,17 +75,17 @@ enum PluginLine: Sendable {
     return reply
   }
 
-  private static func secrets(_ list: UnsafeBufferPointer<UInt8>) throws(Wrong) -> [SecretBytes] {
+  private static func secrets(_ list: UnsafeBufferPointer<UInt8>) throws(Violation) -> [SecretBytes] {
     var secrets: [SecretBytes] = []
-    var wrong: Wrong?
+    var wrong: Violation?
     let isList = JSONMembers.texts(in: list) { text in
-      defer { text.withUnsafeMutableBytes { if let start = $0.baseAddress { explicit_bzero(start, $0.count) } } }
+      defer { text.withUnsafeMutableBytes { $0.wipe() } }
       guard var bytes = Base64.decode(text) else { return false }
       secrets.append(SecretBytes(wiping: &bytes))
       if secrets.count > PluginLimits.secrets {
-        wrong = Wrong(kind: .tooLarge(what: "\(secrets.count) secrets", limit: PluginLimits.secrets))
+        wrong = Violation(.tooLarge(what: "\(secrets.count) secrets", limit: PluginLimits.secrets))
       } else if let count = secrets.last?.count, count > PluginLimits.secret {
-        wrong = Wrong(kind: .tooLarge(what: "a secret of \(count) bytes", limit: PluginLimits.secret))
+        wrong = Violation(.tooLarge(what: "a secret of \(count) bytes", limit: PluginLimits.secret))
       }
       return wrong == nil
     }
@@ -97,7 +94,7 @@ enum PluginLine: Sendable {
     return secrets
   }
 
-  private static func number(ofLevel word: UnsafeBufferPointer<UInt8>) throws(Wrong) -> UInt32 {
+  private static func number(ofLevel word: UnsafeBufferPointer<UInt8>) throws(Violation) -> UInt32 {
     switch String(decoding: word.prefix(16), as: UTF8.self) {
     case "\"debug\"": return 0
     case "\"info\"": return 1
@@ -106,12 +103,12 @@ enum PluginLine: Sendable {
     }
   }
 
-  private static func text(_ json: UnsafeBufferPointer<UInt8>, _ name: String) throws(Wrong) -> [UInt8] {
+  private static func text(_ json: UnsafeBufferPointer<UInt8>, _ name: String) throws(Violation) -> [UInt8] {
     guard let text = try? JSONDecoder().decode(String.self, from: Data(json)) else {
       throw garbage("`\(name)` is not text")
     }
     return Array(text.utf8.prefix(PluginLimits.logLine))
   }
 
-  private static func garbage(_ why: String) -> Wrong { Wrong(kind: .garbage(why: why)) }
+  private static func garbage(_ why: String) -> Violation { Violation(.garbage(why: why)) }
 }

@@ -31,12 +31,14 @@ final class CommandExchange {
   private var dialogue: ElevationDialogue
   private var isAccepted = false
   /// The dialogue's part of the input.
-  private let opening = CommandInput()
-  private var request: RunRequest?
+  private let opening: CommandInput
   private var input: CommandInput?
+  /// The descriptors that the input comes from.
+  private var sources: [BorrowedDescriptor] = []
+  private var isInputClosed = false
   private var output: CommandOutput?
   /// What the output goes to; nil: it is collected.
-  private var reader: LentDescriptor?
+  private var reader: BorrowedDescriptor?
   private var errorOutput: [UInt8] = []
   private var errorLimit = 0
 
@@ -48,34 +50,27 @@ final class CommandExchange {
     self.channel = channel
     self.host = host
     self.user = user
-    opening.append(dialogue.greeting)
+    opening = CommandInput([.bytes(dialogue.greeting)])
   }
 
   /// Gives the text to run.
   ///
   /// - Returns: An error if a descriptor of the request is not valid.
   func attach(_ request: RunRequest) -> TransportError? {
-    let input = CommandInput()
-    input.append(ElevationDialogue.text(of: request.command))
-    for part in request.input {
-      switch part {
-      case .bytes(let bytes): input.append(bytes)
-      case .secret(let secret): input.append(secret)
-      case .descriptor(let number):
-        guard let lent = LentDescriptor(number) else { return badDescriptor(number) }
-        input.append(lent)
-      }
+    var parts = [InputPart.bytes(ElevationDialogue.text(of: request.command))] + request.input
+    for case (let index, .descriptor(let number)) in parts.enumerated() {
+      guard let lent = BorrowedDescriptor(number) else { return badDescriptor(number) }
+      sources.append(lent)
+      parts[index] = .descriptor(lent.io.descriptor)
     }
-    input.appendEnd()
     switch request.output {
     case .collected(let limit): output = CommandOutput(collectingUpTo: limit)
     case .descriptor(let number):
-      guard let lent = LentDescriptor(number) else { return badDescriptor(number) }
+      guard let lent = BorrowedDescriptor(number) else { return badDescriptor(number) }
       output = CommandOutput(to: lent.io)
       reader = lent
     }
-    self.request = request
-    self.input = input
+    input = CommandInput(parts)
     errorLimit = request.errorLimit
     return nil
   }
@@ -86,8 +81,7 @@ final class CommandExchange {
 
   /// Answers sudo's question.
   func give(password: SecretBytes) {
-    opening.append(password)
-    opening.append([UInt8(ascii: "\n")])
+    opening.append(password: password)
     dialogue.passwordWasSent()
   }
 
@@ -107,7 +101,9 @@ final class CommandExchange {
 
   /// Wakes the connection when the caller's descriptors are ready.
   func watchDescriptors(_ connection: isolated SSHConnection) {
-    if dialogue.hasStarted { input?.awaited?.wake(connection, when: EPOLLIN.rawValue) }
+    if dialogue.hasStarted {
+      sources.first { $0.io.descriptor == input?.awaited }?.wake(connection, when: EPOLLIN.rawValue)
+    }
     if let output, output.isFull { reader?.wake(connection, when: EPOLLOUT.rawValue) }
   }
 
@@ -122,17 +118,7 @@ final class CommandExchange {
       }
     }
     // The request is sent. The input may follow as soon as the host opens its window.
-    switch write(scratch) {
-    case .moved: hasMoved = true
-    case .waiting: break
-    case .failed(let failure):
-      // A host that has closed the channel accepts no more input, but its answer may still be read.
-      if failure.isDisconnect { return .broken(failure) }
-    }
-    if let code = input?.readError {
-      return .failed(
-        TransportError(.internal, host: host, why: "the command's input cannot be read: \(SystemError.text(code))"))
-    }
+    if let step = write(scratch, &hasMoved) { return step }
     if let step = readErrors(scratch, &hasMoved) { return step }
     if let step = readOutput(scratch, &hasMoved) { return step }
     if hasMoved { return .moved }
@@ -148,13 +134,35 @@ final class CommandExchange {
         fix: "look for ForceCommand, PermitTTY and the shell of \(user) on the host"))
   }
 
-  private func write(_ scratch: UnsafeMutableRawBufferPointer) -> CommandInput.Progress {
-    let first = opening.write(to: channel, mayRead: false, scratch: scratch)
-    if case .failed = first { return first }
-    guard opening.isDone, dialogue.mayTakeInput, let input else { return first }
-    let second = input.write(to: channel, mayRead: dialogue.hasStarted, scratch: scratch)
-    if case .waiting = second { return first }
-    return second
+  private func write(_ scratch: UnsafeMutableRawBufferPointer, _ hasMoved: inout Bool) -> Step? {
+    var failure: SSHFailure?
+    func send(_ bytes: UnsafeRawBufferPointer) -> DescriptorIO.Outcome {
+      switch channel.wire.unsentCount < Wire.highWater ? channel.write(bytes) : .again {
+      case .done(0), .again: return .wouldBlock
+      case .done(let count): return .moved(count)
+      case .failed(let reason):
+        failure = reason
+        return .ended
+      }
+    }
+    if opening.write(mayRead: false, scratch: scratch, send) == .moved { hasMoved = true }
+    if opening.isDone, dialogue.mayTakeInput, let input {
+      let progress = input.write(mayRead: dialogue.hasStarted, scratch: scratch, send)
+      if case .failed(let code) = progress {
+        return .failed(
+          TransportError(.internal, host: host, why: "the command's input cannot be read: \(SystemError.text(code))"))
+      }
+      if progress == .moved { hasMoved = true }
+      if input.isDone, !isInputClosed {
+        switch channel.sendEnd() {
+        case .done: (isInputClosed, hasMoved, sources) = (true, true, [])
+        case .again: break
+        case .failed(let reason): failure = reason
+        }
+      }
+    }
+    // A host that has closed the channel accepts no more input, but its output can still be read.
+    return failure.flatMap { $0.isDisconnect ? .broken($0) : nil }
   }
 
   private func readErrors(_ scratch: UnsafeMutableRawBufferPointer, _ hasMoved: inout Bool) -> Step? {
@@ -207,16 +215,6 @@ final class CommandExchange {
   }
 
   private func step(after progress: CommandOutput.Progress) -> Step? {
-    switch progress {
-    case .open, .full: nil
-    case .tooLarge:
-      .failed(TransportError(.outputTooLarge, host: host, why: "the command wrote more than the caller takes"))
-    case .readerGone:
-      .failed(TransportError(.cancelled, host: host, why: "the reader of the command's output went away"))
-    case .failed(let code):
-      .failed(
-        TransportError(
-          .internal, host: host, why: "the command's output cannot be written: \(SystemError.text(code))"))
-    }
+    progress.error(host: host).map { .failed($0) }
   }
 }

@@ -38,11 +38,11 @@ final class SpareChannel {
 
 extension SSHConnection {
   /// At most this many session channels at once; sshd's `MaxSessions` is 10 by default.
-  static let mostSessions = 8
+  static let maxSessions = 8
   /// The window of a session channel. At 50 ms it allows 80 MB/s, and it limits how much is kept for a slow reader.
   static let window: UInt32 = 4 << 20
   /// Above this round-trip time (in nanoseconds) a shell is started ahead. Below it that costs more than it saves.
-  static let farRoundTrip: UInt64 = 5_000_000
+  static let highLatency: UInt64 = 5_000_000
   /// How many commands every run has for a host: the lock, and the survey. A third shell started ahead would be
   /// wasted in each run that finds nothing to change. So it waits until a third command was asked for: more will
   /// follow then.
@@ -59,7 +59,7 @@ extension SSHConnection {
       tickets.removeAll { $0 == ticket }
       wake()
     }
-    while tickets.first != ticket || runningCount >= SSHConnection.mostSessions { try await pause(until: deadline) }
+    while tickets.first != ticket || runningCount >= SSHConnection.maxSessions { try await pause(until: deadline) }
     runningCount += 1
   }
 
@@ -82,7 +82,7 @@ extension SSHConnection {
     openings.append(opening)
     let alarm = wake(after: patience)
     defer { loop.cancel(alarm) }
-    let latest = EventLoop.now + UInt64(patience * 1e9)
+    let latest = Uptime.now + UInt64(patience * 1e9)
     if !isOpening {
       isOpening = true
       Task { await runOpenings() }
@@ -90,7 +90,7 @@ extension SSHConnection {
     do {
       while true {
         if let result = opening.result { return result }
-        if !opening.isBegun, EventLoop.now >= latest || isLeftOut(opening) {
+        if !opening.isBegun, Uptime.now >= latest || isLeftOut(opening) {
           opening.isAbandoned = true
           return nil
         }
@@ -179,7 +179,7 @@ extension SSHConnection {
   /// A session channel for a command: the spare one, or a new one.
   func sessionChannel(_ form: ElevationForm, _ deadline: Deadline) async throws(TransportError) -> CommandExchange {
     var patience = 0.01
-    var (served, standstill) = (servedCount, Deadline(seconds: Self.longestStandstill, error: cancelled))
+    var (served, stall) = (servedCount, Deadline(seconds: Self.stallTimeout, error: cancelled))
     while true {
       while isPreparingSpare { try await pause(until: deadline) }
       if let spare, spare.exchange == nil || spare.exchange?.form == form {
@@ -210,17 +210,17 @@ extension SSHConnection {
         leave(spare.channel)
       }
       if servedCount != served {
-        (served, standstill) = (servedCount, Deadline(seconds: Self.longestStandstill, error: cancelled))
+        (served, stall) = (servedCount, Deadline(seconds: Self.stallTimeout, error: cancelled))
       }
-      if openCount == 1, EventLoop.now >= standstill.time { throw .sessionsTaken(host: name, count: 1) }
+      if openCount == 1, Uptime.now >= stall.time { throw .sessionsTaken(host: name, count: 1) }
       var limited = deadline
-      if sessionLimit < Self.mostSessions, limited.error.code == .timedOut {
+      if sessionLimit < Self.maxSessions, limited.error.code == .timedOut {
         limited.error = .sessionsTaken(host: name, count: openCount)
       }
       // sshd frees a session a moment after its channel closes, or once an abandoned command has ended. So a refusal
       // says little about how many sessions it allows: if none of them ends, another one is tried.
       if try await !hasRoom(within: patience, limited) {
-        sessionLimit = max(sessionLimit, min(Self.mostSessions, openCount + 1))
+        sessionLimit = max(sessionLimit, min(Self.maxSessions, openCount + 1))
       }
       patience = min(patience * 2, 2)
     }
@@ -228,7 +228,7 @@ extension SSHConnection {
 
   /// How many seconds a single session may keep all others waiting. With `MaxSessions 1`, the lock would do so for
   /// the whole run.
-  private static let longestStandstill = 30.0
+  private static let stallTimeout = 30.0
 
   /// Waits until a session has ended, or a channel is ready.
   ///
@@ -239,7 +239,7 @@ extension SSHConnection {
     let alarm = wake(after: seconds)
     defer { loop.cancel(alarm) }
     while openCount >= count, spare == nil {
-      if EventLoop.now >= limit.time { return false }
+      if Uptime.now >= limit.time { return false }
       try await pause(until: deadline)
     }
     return true
@@ -264,7 +264,7 @@ extension SSHConnection {
 
   /// Opens a channel ahead, for the next command.
   func prepareSpare() {
-    guard keepsSpare, lost == nil, spare == nil, !isPreparingSpare, runningCount < SSHConnection.mostSessions,
+    guard keepsSpare, lost == nil, spare == nil, !isPreparingSpare, runningCount < SSHConnection.maxSessions,
       openCount < sessionLimit
     else { return }
     isPreparingSpare = true
@@ -283,14 +283,14 @@ extension SSHConnection {
   }
 
   /// Whether a shell for the next command is started before it is asked for.
-  private var startsShellsAhead: Bool { isFar && begunCount != SSHConnection.certainCommands }
+  private var startsShellsAhead: Bool { hasHighLatency && begunCount != SSHConnection.certainCommands }
 
   private func keep(_ channel: SSHChannel) async {
     let kept = SpareChannel(channel: channel, exchange: nil)
     prepareShell(on: kept)
     spare = kept
     wake()
-    while lost == nil, spare === kept, goesOn(kept) {
+    while lost == nil, spare === kept, advance(kept) {
       await pause()
       if spare === kept { prepareShell(on: kept) }
     }
@@ -311,7 +311,7 @@ extension SSHConnection {
   }
 
   /// Prepares a waiting shell as far as possible; false if the channel can no longer be used.
-  private func goesOn(_ spare: SpareChannel) -> Bool {
+  private func advance(_ spare: SpareChannel) -> Bool {
     guard let exchange = spare.exchange else {
       _ = spare.channel.read(0, into: scratch)
       return !spare.channel.isClosed

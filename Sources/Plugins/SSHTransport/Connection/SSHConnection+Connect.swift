@@ -16,23 +16,19 @@ extension SSHConnection {
   /// - Parameter seconds: How long it may take. The time that the user needs for typing does not count.
   func open(seconds: Double) async throws(TransportError) -> SSHGreeting {
     connectSeconds = seconds
-    var deadline = Deadline(
-      seconds: seconds,
-      error: TransportError(
-        .unreachable, host: name, why: "\(address) did not answer within \(Self.text(seconds)) seconds",
-        fix: "check that the host is up, and that no firewall drops the connection; `connectTimeout` sets the time"))
+    var deadline = Deadline(seconds: seconds, error: .connectTimedOut(host: name, address: address, seconds: seconds))
+    let (files, unreadable) = knownHosts.read()
     let policy = HostKeyPolicy(
-      name: name, endpoint: endpoint, through: jump?.command ?? "", knownHosts: knownHosts.read(),
-      firstFile: knownHosts.paths.first ?? "",
-      pinned: settings.hostKeys, wayOut: settings.wayOut)
+      name: name, endpoint: endpoint, through: jump?.command ?? "", knownHosts: files, unreadable: unreadable,
+      firstFile: knownHosts.paths.first ?? "", pinned: settings.hostKeys, fallback: settings.fallback)
     var algorithms = policy.algorithms(supported: SSHLibrary.hostKeyAlgorithms)
     guard !algorithms.isEmpty else { throw policy.unusableTypes(offered: nil) }
     while true {
-      let (greeting, offered) = try await shakeHands(policy, algorithms, &deadline)
+      let (greeting, offered) = try await handshake(policy, algorithms, &deadline)
       guard let rejection = policy.rejection(of: greeting.hostKey, server: greeting.version) else {
         session?.wire.keysAreExchanged()
         try await logIn(greeting, &deadline)
-        isFar = (session?.wire.roundTrip ?? 0) >= SSHConnection.farRoundTrip
+        hasHighLatency = (session?.wire.roundTrip ?? 0) >= SSHConnection.highLatency
         keepAlive()
         prepareSpare()
         return greeting
@@ -45,10 +41,6 @@ extension SSHConnection {
   }
 
   nonisolated var address: String { endpoint.port == 22 ? endpoint.host : "\(endpoint.host) port \(endpoint.port)" }
-
-  private static func text(_ seconds: Double) -> String {
-    seconds == seconds.rounded() ? "\(Int(seconds))" : "\(seconds)"
-  }
 
   // MARK: TCP
 
@@ -73,13 +65,13 @@ extension SSHConnection {
         problems.append(SystemError.text(result))
       }
       // A second address is tried when the first fails, or when it is silent for a quarter of a second (RFC 8305).
-      if let address = rest.first, pending.isEmpty || EventLoop.now >= nextStart {
+      if let address = rest.first, pending.isEmpty || Uptime.now >= nextStart {
         rest = rest.dropFirst()
         switch begin(address) {
         case .success(let attempt): pending.append(attempt)
         case .failure(let problem): problems.append(problem.text)
         }
-        nextStart = EventLoop.now + 250_000_000
+        nextStart = Uptime.now + 250_000_000
         continue
       }
       guard !pending.isEmpty else {
@@ -117,7 +109,7 @@ extension SSHConnection {
   private func begin(
     _ address: NameResolver.Address
   ) -> Result<(descriptor: Int32, watch: EventLoop.Token), NameResolver.LookupError> {
-    let type = Int32(SOCK_STREAM.rawValue) | Int32(SOCK_CLOEXEC.rawValue) | Int32(SOCK_NONBLOCK.rawValue)
+    let type = FileDescriptors.streamSocket | Int32(SOCK_NONBLOCK.rawValue)
     let descriptor = Glibc.socket(address.family, type, 0)
     guard descriptor >= 0 else { return .failure(.init(text: SystemError.text(errno))) }
     var yes: Int32 = 1
@@ -150,9 +142,9 @@ extension SSHConnection {
 
   /// A stream from the last jump host. The time that the jump hosts take is theirs: each has its own limit.
   private func connect(by jump: JumpRoute, _ deadline: inout Deadline) async throws(TransportError) -> Int32 {
-    let begin = EventLoop.now
-    defer { deadline.extend(by: EventLoop.now - begin) }
-    let arrival = JumpArrival()
+    let begin = Uptime.now
+    defer { deadline.extend(by: Uptime.now - begin) }
+    let arrival = PendingJumpStream()
     Task {
       arrival.take(await jump.stream(to: endpoint, name: name, seconds: connectSeconds))
       wake()
@@ -169,7 +161,7 @@ extension SSHConnection {
 
   // MARK: Versions and keys
 
-  private func shakeHands(
+  private func handshake(
     _ policy: HostKeyPolicy, _ algorithms: [String], _ deadline: inout Deadline
   ) async throws(TransportError) -> (SSHGreeting, offered: [String]) {
     let socket: Int32
@@ -248,7 +240,7 @@ extension SSHConnection {
           ? "\(address) could not prove that it has the host key it showed"
           : "the key exchange with \(address) failed: \(failure.message)")
     }
-    let said = wire.farewell.map { ": \(HostWords.printable($0))" } ?? ""
+    let said = wire.disconnectMessage.map { ": \(HostWords.printable($0))" } ?? ""
     return TransportError(
       .unreachable, host: name, why: "\(address) closed the connection during the key exchange\(said)",
       fix: "see the log of sshd on the host")

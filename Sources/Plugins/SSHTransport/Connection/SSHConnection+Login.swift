@@ -30,7 +30,7 @@ enum SSHCredential {
 
 extension SSHConnection {
   /// sshd ends a connection after this many failures (`MaxAuthTries` is 6 by default).
-  private static let mostAttempts = 5
+  private static let maxAttempts = 5
 
   /// Logs in with the first key that the host accepts.
   func logIn(_ greeting: SSHGreeting, _ deadline: inout Deadline) async throws(TransportError) {
@@ -42,7 +42,7 @@ extension SSHConnection {
       report.needsOpenSSH = true
     }
     for credential in credentials {
-      if report.refused.count >= Self.mostAttempts {
+      if report.refused.count >= Self.maxAttempts {
         report.notes.append(
           "some keys were left out, because sshd allows only so many tries (`identityFile` names the right one)")
         break
@@ -69,7 +69,7 @@ extension SSHConnection {
       }
     }
     let methods = report.refused.isEmpty ? nil : await acceptedMethods(deadline)
-    throw report.error(host: name, endpoint: endpoint, user: user, methods: methods, wayOut: settings.wayOut)
+    throw report.error(host: name, endpoint: endpoint, user: user, methods: methods, fallback: settings.fallback)
   }
 
   /// Whether a server is OpenSSH 8.8 or later, which accepts no RSA signatures with SHA-1.
@@ -148,9 +148,9 @@ extension SSHConnection {
     }
     var passphrase: SecretBytes?
     if file.form.isEncrypted {
-      let begin = EventLoop.now
+      let begin = Uptime.now
       let answer = await context.secrets.secret(SecretRequest(purpose: .keyPassphrase, subject: file.path))
-      deadline.extend(by: EventLoop.now - begin)
+      deadline.extend(by: Uptime.now - begin)
       guard let answer else {
         let why = "the key \(file.path) needs a passphrase, and there is no way to ask for it"
         if settings.identityFile == nil {
@@ -191,7 +191,7 @@ extension SSHConnection {
       .credentialUnusable, host: name,
       why: "\(SSHLibrary.name) cannot read the key \(file.path): it is encrypted with \(cipher)",
       fix: "load it into an agent (ssh-add \(file.path)), encrypt it in the usual way (ssh-keygen -p -Z aes256-ctr -f "
-        + "\(file.path)), or use \(settings.wayOut)")
+        + "\(file.path)), or use \(settings.fallback)")
   }
 
   private func unusable(_ file: PrivateKeyFile, _ failure: SSHFailure) -> TransportError {
@@ -209,7 +209,7 @@ extension SSHConnection {
       : TransportError(
         .credentialUnusable, host: name,
         why: "\(SSHLibrary.name) cannot use the key \(file.path): \(failure.message)",
-        fix: "create a new one (ssh-keygen -t ed25519), or use \(settings.wayOut)")
+        fix: "create a new one (ssh-keygen -t ed25519), or use \(settings.fallback)")
   }
 
   /// Tries a key of an agent.
@@ -242,8 +242,8 @@ extension SSHConnection {
   /// Asks an agent one question; nil if it does not answer within a minute. The user may have to confirm, so the time
   /// does not count.
   private func askAgent(_ message: [UInt8], _ path: String, _ deadline: inout Deadline) async -> [UInt8]? {
-    let begin = EventLoop.now
-    defer { deadline.extend(by: EventLoop.now - begin) }
+    let begin = Uptime.now
+    defer { deadline.extend(by: Uptime.now - begin) }
     guard let agent = Self.connectToAgent(path) else { return nil }
     let limit = Deadline(seconds: 60, error: cancelled)
     var unsent = message[...]
@@ -271,25 +271,11 @@ extension SSHConnection {
     }
   }
 
-  private static func connectToAgent(_ path: String) -> LentDescriptor? {
-    let descriptor = Glibc.socket(
-      AF_UNIX, Int32(SOCK_STREAM.rawValue) | Int32(SOCK_CLOEXEC.rawValue) | Int32(SOCK_NONBLOCK.rawValue), 0)
+  private static func connectToAgent(_ path: String) -> BorrowedDescriptor? {
+    let descriptor = Glibc.socket(AF_UNIX, FileDescriptors.streamSocket | Int32(SOCK_NONBLOCK.rawValue), 0)
     guard descriptor >= 0 else { return nil }
-    let agent = LentDescriptor(owning: descriptor)
-    var address = sockaddr_un()
-    address.sun_family = sa_family_t(AF_UNIX)
-    let isShort = withUnsafeMutableBytes(of: &address.sun_path) { field in
-      guard path.utf8.count < field.count else { return false }
-      field.copyBytes(from: path.utf8)
-      return true
-    }
-    guard isShort else { return nil }
-    let status = withUnsafePointer(to: &address) {
-      $0.withMemoryRebound(to: sockaddr.self, capacity: 1) {
-        Glibc.connect(descriptor, $0, socklen_t(MemoryLayout<sockaddr_un>.size))
-      }
-    }
-    return status == 0 ? agent : nil
+    let agent = BorrowedDescriptor(owning: descriptor)
+    return FileDescriptors.connect(descriptor, to: path) ? agent : nil
   }
 
   // MARK: Errors

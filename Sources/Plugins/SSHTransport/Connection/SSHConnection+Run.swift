@@ -10,11 +10,7 @@ extension SSHConnection {
   /// Runs one command.
   func run(_ request: RunRequest) async throws(TransportError) -> RunReply {
     if let lost { throw lost }
-    var deadline = Deadline(
-      seconds: request.timeoutSeconds,
-      error: TransportError(
-        .timedOut, host: name,
-        why: "the command on \(name) did not end within \(Int(request.timeoutSeconds ?? 0)) seconds"))
+    var deadline = Deadline(seconds: request.timeoutSeconds, error: .timedOut(request, host: name))
     try await takeTurn(deadline)
     begunCount += 1
     defer {
@@ -70,7 +66,7 @@ extension SSHConnection {
         session?.wire.flush()
         await Task.yield()
         if Task.isCancelled { throw cancelled }
-        if EventLoop.now >= deadline.time { throw deadline.error }
+        if Uptime.now >= deadline.time { throw deadline.error }
       case .waiting:
         exchange.watchDescriptors(self)
         guard !exchange.isReady else {
@@ -158,9 +154,9 @@ extension SSHConnection {
   /// - Returns: Whether there is one.
   private func askForPassword(_ deadline: inout Deadline) async -> Bool {
     if becomePassword != nil { return true }
-    let begin = EventLoop.now
+    let begin = Uptime.now
     let answer = await context.secrets.secret(SecretRequest(purpose: .becomePassword, subject: user))
-    deadline.extend(by: EventLoop.now - begin)
+    deadline.extend(by: Uptime.now - begin)
     if becomePassword == nil { becomePassword = answer }
     return becomePassword != nil
   }

@@ -17,17 +17,14 @@ extension SSHConnection {
   /// - Returns: The stream; nil if the other one is still being opened, or was never answered.
   func stream(to target: StreamTarget, patience: Double) async throws(TransportError) -> Int32? {
     if let lost { throw lost }
-    guard case .tcp(let host, let port) = target else {
-      throw TransportError(.unsupported, host: name, why: "the transport ssh opens streams to TCP addresses only")
-    }
-    let address = host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)"
+    let (host, port, address) = target.parts
     let deadline = Deadline(
       seconds: 30,
       error: TransportError(
         .streamTargetUnreachable, host: name, why: "\(name) got no answer from \(address) within 30 seconds"))
     // For a jump host, the caller then makes another connection. On the target host itself, a program relays.
     if answerIsOwed, !keepsSpare { return nil }
-    if forwardingIsRefused || answerIsOwed { return try await relay(host, port, address) }
+    if forwardingIsRefused || answerIsOwed { return try await relay(to: target) }
     let channel: SSHChannel
     switch try await open(.stream(host: host, port: port), deadline, patience: patience) {
     case nil: return nil
@@ -36,18 +33,17 @@ extension SSHConnection {
       if let lost { throw lost }
       // Only libssh2's message has the host's reason (RFC 4254 section 5.1).
       if failure.code == LIBSSH2_ERROR_CHANNEL_FAILURE, failure.message.contains("prohibited") {
-        return try await relay(host, port, address)
+        return try await relay(to: target)
       }
       throw streamError(failure, address: address)
     }
-    var ends: [Int32] = [-1, -1]
-    guard socketpair(AF_UNIX, Int32(SOCK_STREAM.rawValue) | Int32(SOCK_CLOEXEC.rawValue), 0, &ends) == 0 else {
+    guard let (near, far) = FileDescriptors.socketPair() else {
       leave(channel)
-      throw TransportError(.internal, host: name, why: "no socket pair: \(SystemError.text(errno))")
+      throw .noDescriptors(host: name)
     }
-    let bridge = StreamBridge(channel: channel, socket: LentDescriptor(owning: ends[1]))
+    let bridge = StreamBridge(channel: channel, socket: BorrowedDescriptor(owning: far))
     Task { await carry(bridge) }
-    return ends[0]
+    return near
   }
 
   private func carry(_ bridge: StreamBridge) async {
@@ -68,31 +64,17 @@ extension SSHConnection {
   }
 
   /// Opens a stream through a program on the host, because its sshd does not forward.
-  private func relay(_ host: String, _ port: UInt16, _ address: String) async throws(TransportError) -> Int32 {
+  private func relay(to target: StreamTarget) async throws(TransportError) -> Int32 {
     forwardingIsRefused = true
-    let outcome = try await StreamRelay.open(to: host, port: port, host: name) { request async throws(TransportError) in
+    return try await StreamRelay.open(to: target, host: name, log: context.log) {
+      request async throws(TransportError) in
       try await self.cancellable { () async throws(TransportError) in try await self.run(request) }
     }
-    switch outcome {
-    case .connected(let descriptor):
-      context.log("\(name): sshd does not forward connections; a program there relays to \(address)")
-      return descriptor
-    case .noProgram:
-      throw .forwardingRefused(host: name, place: name, address: address, relayIsMissing: true)
-    case .unreachable(let said):
-      throw unreachable(address, said.isEmpty ? "" : ": \(said)")
-    }
-  }
-
-  private func unreachable(_ address: String, _ reason: String = "") -> TransportError {
-    TransportError(
-      .streamTargetUnreachable, host: name, why: "\(name) cannot connect to \(address)\(reason)",
-      fix: "check on the host whether something listens there: ss -ltn")
   }
 
   private func streamError(_ failure: SSHFailure, address: String) -> TransportError {
     if failure.code == LIBSSH2_ERROR_CHANNEL_FAILURE || failure.code == LIBSSH2_ERROR_TIMEOUT {
-      return unreachable(address)
+      return .streamUnreachable(host: name, address: address)
     }
     return TransportError(
       .internal, host: name, why: "no stream to \(address): \(SSHLibrary.name) says \(failure.message)")
@@ -114,14 +96,14 @@ final class StreamBridge {
   }
 
   let channel: SSHChannel
-  let socket: LentDescriptor
+  let socket: BorrowedDescriptor
   private var up: [UInt8] = []
   private var down: [UInt8] = []
   private var upHasEnded = false
   private var endIsSent = false
   private var downHasEnded = false
 
-  init(channel: SSHChannel, socket: LentDescriptor) {
+  init(channel: SSHChannel, socket: BorrowedDescriptor) {
     self.channel = channel
     self.socket = socket
   }

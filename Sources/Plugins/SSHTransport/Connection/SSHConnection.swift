@@ -48,7 +48,7 @@ actor SSHConnection {
   var spare: SpareChannel?
   var leaving: [SSHChannel] = []
   var openCount = 0
-  var sessionLimit = SSHConnection.mostSessions
+  var sessionLimit = SSHConnection.maxSessions
   /// How many session channels have been given to commands.
   var servedCount = 0
   /// Whether the host still owes an answer about a channel that libssh2 no longer waits for.
@@ -59,7 +59,7 @@ actor SSHConnection {
   /// How many commands have been given a channel.
   var begunCount = 0
   /// Whether the host is far enough away for shells that are started ahead.
-  var isFar = false
+  var hasHighLatency = false
 
   // Rights (SSHConnection+Run).
   var becomePassword: SecretBytes?
@@ -146,7 +146,7 @@ actor SSHConnection {
   private func check(_ deadline: Deadline) throws(TransportError) {
     if let lost { throw lost }
     if Task.isCancelled { throw cancelled }
-    if EventLoop.now >= deadline.time { throw deadline.error }
+    if Uptime.now >= deadline.time { throw deadline.error }
   }
 
   /// Lets a call notice that its task was cancelled.
@@ -166,9 +166,7 @@ actor SSHConnection {
   }
 
   /// The error of a call whose task was cancelled.
-  nonisolated var cancelled: TransportError {
-    TransportError(.cancelled, host: name, why: "the call to \(name) was cancelled")
-  }
+  nonisolated var cancelled: TransportError { .cancelled(host: name) }
 
   // MARK: The socket
 
@@ -227,7 +225,7 @@ actor SSHConnection {
   private func noteLoss() {
     guard lost == nil, let wire = session?.wire, wire.isLost else { return }
     let reason =
-      wire.farewell.map { "the host said: \(HostWords.printable($0))" }
+      wire.disconnectMessage.map { "the host said: \(HostWords.printable($0))" }
       ?? (wire.lostWith == 0 ? "the host closed it" : SystemError.text(wire.lostWith))
     lose("the connection to \(name) (\(endpoint.host)) was lost: \(reason)")
   }
@@ -253,7 +251,7 @@ actor SSHConnection {
   /// Ends the connection; everything under way on it fails.
   func close() {
     if lost == nil {
-      lost = TransportError(.connectionLost, host: name, why: "the connection to \(name) was closed")
+      lost = .closed(host: name)
       session?.disconnect()
       session?.wire.flush()
       end()
@@ -266,16 +264,16 @@ actor SSHConnection {
 
   /// Asks for signs of life from now on.
   func keepAlive() {
-    guard settings.keepAlive > 0 else { return }
+    guard settings.timeouts.keepAlive > 0 else { return }
     session?.setKeepAlive(interval: 1)
-    let interval = Double(settings.keepAlive)
-    keepAliveTimer = loop.after(interval / 2) { [weak self] in self?.assumeIsolated { $0.checkLife() } }
+    let interval = Double(settings.timeouts.keepAlive)
+    keepAliveTimer = loop.after(interval / 2) { [weak self] in self?.assumeIsolated { $0.checkKeepAlive() } }
   }
 
-  private func checkLife() {
+  private func checkKeepAlive() {
     guard lost == nil, let session else { return }
-    let interval = UInt64(settings.keepAlive) * 1_000_000_000
-    let silence = EventLoop.now - min(EventLoop.now, session.wire.lastReceived)
+    let interval = UInt64(settings.timeouts.keepAlive) * 1_000_000_000
+    let silence = Uptime.now - min(Uptime.now, session.wire.lastReceived)
     var entry = pollfd(fd: session.wire.socket, events: Int16(POLLIN), revents: 0)
     if silence >= 3 * interval, poll(&entry, 1, 0) == 0 {
       return lose(
@@ -309,19 +307,11 @@ struct Deadline: Sendable {
   /// A moment some seconds from now; nil seconds: never.
   init(seconds: Double?, error: TransportError) {
     self.error = error
-    guard let seconds else {
-      time = .max
-      return
-    }
-    time = EventLoop.now + UInt64(max(0, min(seconds, 1e9)) * 1e9)
+    time = seconds.map(Uptime.after) ?? .max
   }
 
   /// Seconds from now; nil: never.
-  var seconds: Double? {
-    guard time != .max else { return nil }
-    let now = EventLoop.now
-    return time > now ? Double(time - now) / 1e9 : 0
-  }
+  var seconds: Double? { time == .max ? nil : Uptime.seconds(until: time) }
 
   /// Moves the deadline by the time that the user took.
   mutating func extend(by nanoseconds: UInt64) {
@@ -335,7 +325,7 @@ private final class ScratchMemory {
 
   /// A key may have passed through it.
   deinit {
-    if let start = buffer.baseAddress { explicit_bzero(start, buffer.count) }
+    buffer.wipe()
     buffer.deallocate()
   }
 }

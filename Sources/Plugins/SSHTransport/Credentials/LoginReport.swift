@@ -32,9 +32,9 @@ struct LoginReport: Sendable {
   ///   - name: The host's name in the configuration.
   ///   - endpoint: Where it listens.
   ///   - methods: The methods that the host would accept; nil: it did not say.
-  ///   - wayOut: The transport that can do more.
+  ///   - fallback: The transport that can do more.
   func error(
-    host name: String, endpoint: HostEndpoint, user: String, methods: String?, wayOut: String
+    host name: String, endpoint: HostEndpoint, user: String, methods: String?, fallback: String
   ) -> TransportError {
     let address = endpoint.port == 22 ? endpoint.host : "\(endpoint.host) port \(endpoint.port)"
     let sha1 = leftOut + refusedWithSHA1
@@ -46,14 +46,14 @@ struct LoginReport: Sendable {
         why: (["\(keys), and \(HostKeyPolicy.rsaReason): " + sha1.joined(separator: ", ")] + notes).joined(
           separator: "; "),
         fix:
-          "use \(wayOut), or create an ED25519 key (ssh-keygen -t ed25519) and add it to ~\(user)/.ssh/authorized_keys "
+          "use \(fallback), or create an ED25519 key (ssh-keygen -t ed25519) and add it to ~\(user)/.ssh/authorized_keys "
           + "on the host")
     }
     if refused.isEmpty {
       return TransportError(
         .credentialUnusable, host: name,
         why: (["there is no key to log in to \(address) with"] + notes).joined(separator: "; "),
-        fix: (needsOpenSSH ? "use \(wayOut), or " : "")
+        fix: (needsOpenSSH ? "use \(fallback), or " : "")
           + "name a private key with `identityFile`, or load one into an agent (ssh-add)")
     }
     let reason = sha1.isEmpty ? [] : ["\(HostKeyPolicy.rsaReason), as with " + sha1.joined(separator: ", ")]
@@ -65,6 +65,6 @@ struct LoginReport: Sendable {
         .joined(separator: "; "),
       fix:
         "check that the login name is right, and that ~\(user)/.ssh/authorized_keys on the host has one of these keys"
-        + (needsOpenSSH ? "; to use what could not be used here: \(wayOut)" : ""))
+        + (needsOpenSSH ? "; to use what could not be used here: \(fallback)" : ""))
   }
 }

@@ -33,9 +33,11 @@ struct PrivateKeyFile: Sendable {
       throw unusable("other users can read the private key \(path)", "chmod 600 \(path)")
     }
     let size = Int(status.st_size)
-    content = SecretBytes(count: size + 1) { memory in
-      _ = read(descriptor, memory.baseAddress, size)
+    var count: Int?
+    content = SecretBytes(count: size + 1) {
+      count = FileDescriptors.fill(.init(rebasing: $0[..<size]), from: descriptor)
     }
+    guard count != nil else { throw unusable("\(path) cannot be read: \(SystemError.text(errno))", "check the disk") }
     self.path = path
     switch content.withBytes({ PrivateKeyForm.read($0.dropLast()) }) {
     case .success(let form): self.form = form
@@ -69,7 +71,7 @@ struct PrivateKeyForm: Sendable, Hashable {
   }
 
   private static func form(of bytes: [UInt8]) -> Result<PrivateKeyForm, Problem> {
-    func has(_ text: String) -> Bool { firstRange(of: Array(text.utf8), in: bytes) != nil }
+    func has(_ text: String) -> Bool { bytes.firstRange(of: Array(text.utf8)) != nil }
     if has("-----BEGIN OPENSSH PRIVATE KEY-----") { return openSSH(bytes) }
     let isEncrypted = has("ENCRYPTED")
     if has("-----BEGIN EC PRIVATE KEY-----") {
@@ -93,20 +95,20 @@ struct PrivateKeyForm: Sendable, Hashable {
 
   /// Whether an unencrypted key is an RSA key: its algorithm comes first (RFC 5208), for RSA with this identifier.
   private static func pkcs8Type(_ bytes: [UInt8]) -> String? {
-    guard let begin = firstRange(of: Array("-----BEGIN PRIVATE KEY-----".utf8), in: bytes) else { return nil }
+    guard let begin = bytes.firstRange(of: Array("-----BEGIN PRIVATE KEY-----".utf8)) else { return nil }
     var text = Array(bytes[begin.upperBound...].lazy.filter { !(9...13).contains($0) && $0 != 32 }.prefix(40))
     defer { wipe(&text) }
     guard var start = Base64.decode(text) else { return nil }
     defer { wipe(&start) }
-    return firstRange(of: [0x2A, 0x86, 0x48, 0x86, 0xF7, 0x0D, 0x01, 0x01, 0x01], in: start) == nil ? nil : "ssh-rsa"
+    return start.firstRange(of: [0x2A, 0x86, 0x48, 0x86, 0xF7, 0x0D, 0x01, 0x01, 0x01]) == nil ? nil : "ssh-rsa"
   }
 
   /// OpenSSH's container (its `PROTOCOL.key`): the public key in it is unencrypted.
   private static func openSSH(_ bytes: [UInt8]) -> Result<PrivateKeyForm, Problem> {
     let damaged = Result<PrivateKeyForm, Problem>.failure(
       Problem(what: "is a damaged OpenSSH key", fix: "copy it again, or create a new one with ssh-keygen -t ed25519"))
-    guard let begin = firstRange(of: Array("-----BEGIN OPENSSH PRIVATE KEY-----".utf8), in: bytes),
-      let end = firstRange(of: Array("-----END OPENSSH PRIVATE KEY-----".utf8), in: bytes),
+    guard let begin = bytes.firstRange(of: Array("-----BEGIN OPENSSH PRIVATE KEY-----".utf8)),
+      let end = bytes.firstRange(of: Array("-----END OPENSSH PRIVATE KEY-----".utf8)),
       begin.upperBound <= end.lowerBound
     else { return damaged }
     var text = bytes[begin.upperBound..<end.lowerBound].filter { !(9...13).contains($0) && $0 != 32 }
@@ -126,17 +128,5 @@ struct PrivateKeyForm: Sendable, Hashable {
       type: key.type, isEncrypted: cipher != "none", publicKey: key, cipher: cipher == "none" ? nil : cipher)
   }
 
-  private static func firstRange(of word: [UInt8], in bytes: [UInt8]) -> Range<Int>? {
-    guard let first = word.first else { return nil }
-    var start = 0
-    while let index = bytes[start...].firstIndex(of: first), bytes.count - index >= word.count {
-      if bytes[index..<index + word.count].elementsEqual(word) { return index..<index + word.count }
-      start = index + 1
-    }
-    return nil
-  }
-
-  private static func wipe(_ bytes: inout [UInt8]) {
-    bytes.withUnsafeMutableBytes { if let start = $0.baseAddress { explicit_bzero(start, $0.count) } }
-  }
+  private static func wipe(_ bytes: inout [UInt8]) { bytes.withUnsafeMutableBytes { $0.wipe() } }
 }

@@ -21,17 +21,19 @@ struct HostKeyPolicy: Sendable {
   let through: String
   /// The files that exist, for messages.
   let files: [String]
+  /// A clause about each file that cannot be read.
+  let unreadable: [String]
   /// The file that a new key belongs in.
   let firstFile: String
   /// The transport that can do what libssh2 cannot.
-  let wayOut: String
+  let fallback: String
   /// Pinned fingerprints. If there are any, the files do not count.
   let pinned: [String]
   /// The host's keys.
   let known: [Known]
   /// Keys for the same name on port 22, if the host listens on another port and is not known there. As with OpenSSH,
   /// the same key is accepted, and a different one does not count as a changed key.
-  let kin: [Known]
+  let knownOnPort22: [Known]
   /// Revoked keys.
   let revoked: [Known]
   /// Lines that know the host only by a CA.
@@ -39,15 +41,16 @@ struct HostKeyPolicy: Sendable {
 
   /// Collects what is known about a host.
   init(
-    name: String, endpoint: HostEndpoint, through: String = "", knownHosts: [KnownHosts], firstFile: String,
-    pinned: [String], wayOut: String = Self.wayOut(becomesRoot: false)
+    name: String, endpoint: HostEndpoint, through: String = "", knownHosts: [KnownHosts], unreadable: [String] = [],
+    firstFile: String, pinned: [String], fallback: String = Self.fallback(becomesRoot: false)
   ) {
     self.name = name
     self.endpoint = endpoint
     self.through = through
     self.pinned = pinned
-    self.wayOut = wayOut
+    self.fallback = fallback
     files = knownHosts.map(\.file)
+    self.unreadable = unreadable
     self.firstFile = firstFile
     let names = endpoint.port == 22 ? [endpoint.host] : ["[\(endpoint.host)]:\(endpoint.port)", endpoint.host]
     func entries(_ marker: KnownHosts.Entry.Marker, of host: String) -> [Known] {
@@ -57,7 +60,7 @@ struct HostKeyPolicy: Sendable {
       }
     }
     known = entries(.none, of: names[0])
-    kin = known.isEmpty ? names.dropFirst().flatMap { entries(.none, of: $0) } : []
+    knownOnPort22 = known.isEmpty ? names.dropFirst().flatMap { entries(.none, of: $0) } : []
     revoked = names.flatMap { entries(.revoked, of: $0) }
     authorities = names.flatMap { entries(.authority, of: $0) }
   }
@@ -72,7 +75,7 @@ struct HostKeyPolicy: Sendable {
       "rsa-sha2-256", "ssh-rsa",
     ].filter(supported.contains)
     guard pinned.isEmpty else { return all }
-    let types = Set((known + kin).map(\.key.type))
+    let types = Set((known + knownOnPort22).map(\.key.type))
     func isKnown(_ algorithm: String) -> Bool { types.contains(algorithm.hasPrefix("rsa-") ? "ssh-rsa" : algorithm) }
     return all.filter(isKnown) + (known.isEmpty ? all.filter { !isKnown($0) } : [])
   }
@@ -96,7 +99,7 @@ struct HostKeyPolicy: Sendable {
           + pinned.joined(separator: ", "),
         fix: "find out why it differs; \(console), and correct `hostKeys` only if they match")
     }
-    if (known + kin).contains(where: { $0.key == offered }) { return nil }
+    if (known + knownOnPort22).contains(where: { $0.key == offered }) { return nil }
     if let expected = known.first(where: { $0.key.type == offered.type }) ?? known.first {
       return error(
         why: "the host key of \(address) has changed: it offers \(shown), but \(expected.place) knows "
@@ -119,7 +122,7 @@ struct HostKeyPolicy: Sendable {
       .unsupported, host: name, why: why,
       fix:
         "make the host's \(PublicKey.shortType(better)) key known too: \(addCommand(better)); \(console(better)); or use "
-        + wayOut)
+        + fallback)
   }
 
   /// The error if the server and the library have no host key algorithm in common.
@@ -131,7 +134,7 @@ struct HostKeyPolicy: Sendable {
         why: "the host \(address) has an RSA host key only, and \(Self.rsaReason)",
         fix:
           "give it an ED25519 host key (`ssh-keygen -A` there, and a `HostKey` line if sshd_config lists them), or use "
-          + wayOut)
+          + fallback)
     }
     if !known.isEmpty, pinned.isEmpty {
       // The server chose these names: only a harmless one may become part of a command.
@@ -147,11 +150,11 @@ struct HostKeyPolicy: Sendable {
       .unsupported, host: name,
       why: "\(SSHLibrary.name) knows none of the host key algorithms that \(address) offers: "
         + offered.joined(separator: ", "),
-      fix: "give the host an ED25519 host key (`ssh-keygen -A` there), or use " + wayOut)
+      fix: "give the host an ED25519 host key (`ssh-keygen -A` there), or use " + fallback)
   }
 
   /// The transport that can do what libssh2 cannot, as it is written in the configuration.
-  static func wayOut(becomesRoot: Bool) -> String {
+  static func fallback(becomesRoot: Bool) -> String {
     "`transport: {plugin: openssh\(becomesRoot ? ", with: {become: sudo}" : "")}`, which uses the system's own ssh"
   }
 
@@ -160,6 +163,11 @@ struct HostKeyPolicy: Sendable {
   }
 
   private func unknown(_ shown: String, type: String, console: String) -> TransportError {
+    if let first = unreadable.first {
+      return error(
+        why: "the host key of \(address) cannot be checked: it offers \(shown), and \(first)",
+        fix: "make that file readable, or name another one with `knownHosts`")
+    }
     let places =
       files.isEmpty
       ? "there is no \(firstFile)"
@@ -170,7 +178,7 @@ struct HostKeyPolicy: Sendable {
     return error(
       why: "the host key of \(address) is unknown: it offers \(shown), and \(places)\(ca)",
       fix: "\(console); if they match: \(addCommand(type))"
-        + (authorities.isEmpty ? "" : "; or use \(wayOut)"))
+        + (authorities.isEmpty ? "" : "; or use \(fallback)"))
   }
 
   private func error(why: String, fix: String) -> TransportError {

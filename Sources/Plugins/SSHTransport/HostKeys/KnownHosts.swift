@@ -95,34 +95,11 @@ struct HostPattern: Sendable {
       quorate_ssh_hmac_sha1(salt, salt.count, host, host.count, &own)
       return own == digest
     case .list(let patterns):
-      let hits = patterns.filter { Self.fits(host, $0.pattern) }
+      let hits = patterns.filter { SSHHostPattern.matches($0.pattern, host) }
       return !hits.isEmpty && !hits.contains { $0.isNegated }
     }
   }
 
   private static func lowercased(_ byte: UInt8) -> UInt8 { (65...90).contains(byte) ? byte + 32 : byte }
 
-  /// Whether a text matches a pattern with `*` and `?`, in a time that grows with the product of their lengths.
-  static func fits(_ text: [UInt8], _ pattern: [UInt8]) -> Bool {
-    var (textIndex, patternIndex) = (0, 0)
-    var star: (pattern: Int, text: Int)?
-    while textIndex < text.count {
-      if patternIndex < pattern.count, pattern[patternIndex] == UInt8(ascii: "*") {
-        star = (patternIndex, textIndex)
-        patternIndex += 1
-      } else if patternIndex < pattern.count,
-        pattern[patternIndex] == text[textIndex] || pattern[patternIndex] == UInt8(ascii: "?")
-      {
-        textIndex += 1
-        patternIndex += 1
-      } else if let last = star {
-        star = (last.pattern, last.text + 1)
-        textIndex = last.text + 1
-        patternIndex = last.pattern + 1
-      } else {
-        return false
-      }
-    }
-    return pattern[patternIndex...].allSatisfy { $0 == UInt8(ascii: "*") }
-  }
 }

@@ -56,12 +56,7 @@ struct JumpHost: Sendable, Hashable {
     if let user = endpoint.user, !SSHSettings.isLoginName(user) {
       throw PluginError(plugin: "ssh", why: "`\(user)` is not a login name", setting: setting + ".user")
     }
-    for (index, text) in hostKeys.enumerated() where !SSHSettings.isFingerprint(text) {
-      throw PluginError(
-        plugin: "ssh", why: "`\(text)` is not a SHA-256 fingerprint",
-        fix: "write it as `ssh-keygen -lf FILE` prints it: SHA256: and 43 characters",
-        setting: "\(setting).hostKeys[\(index)]")
-    }
+    try SSHSettings.check(hostKeys: hostKeys, at: setting + ".hostKeys")
   }
 
   /// Reads the short form; nil if it is something else.
@@ -94,8 +89,6 @@ struct JumpHost: Sendable, Hashable {
 
   private static func isHost(_ text: String) -> Bool {
     !text.isEmpty && text.utf8.count <= 255 && text.first != "-"
-      && text.unicodeScalars.allSatisfy {
-        $0.isASCII && ($0.properties.isAlphabetic || "0123456789.:-_%".unicodeScalars.contains($0))
-      }
+      && text.isAlphanumeric(or: ".:-_%")
   }
 }

@@ -157,7 +157,7 @@ actor JumpRoute {
 }
 
 /// The result of asking a ``JumpRoute`` for a stream, for a connection that may have stopped waiting.
-final class JumpArrival {
+final class PendingJumpStream {
   /// The answer, once it is there.
   private(set) var result: Result<Int32, TransportError>?
   private var isAbandoned = false

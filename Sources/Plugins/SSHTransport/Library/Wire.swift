@@ -1,3 +1,4 @@
+internal import QuorateContracts
 internal import CLibSSH2
 import Glibc
 
@@ -15,13 +16,13 @@ final class Wire {
   /// The connected socket, owned.
   let socket: Int32
   /// When something last came from the host.
-  private(set) var lastReceived = EventLoop.now
+  private(set) var lastReceived = Uptime.now
   /// Whether the connection can no longer be used.
   private(set) var isLost = false
   /// How it ended: an `errno`; 0: the host closed it.
   private(set) var lostWith: Int32 = 0
   /// The host's farewell, if it sent one.
-  var farewell: String?
+  var disconnectMessage: String?
   /// Whether nothing is received for now.
   var holdsInput = false
   /// The beginning of what the host sent, until ``keysAreExchanged()``.
@@ -70,7 +71,7 @@ final class Wire {
     guard unsentCount > 0, !isLost else { return }
     if hasReceived {
       hasReceived = false
-      sentAt = EventLoop.now
+      sentAt = Uptime.now
     }
     while unsentCount > 0 {
       let count = outgoing.withUnsafeBytes {
@@ -103,7 +104,7 @@ final class Wire {
         // acknowledged, which this side would delay by 40 ms. The option has to be set again each time.
         var yes: Int32 = 1
         if received < 4096 { setsockopt(socket, Int32(IPPROTO_TCP), TCP_QUICKACK, &yes, 4) }
-        lastReceived = EventLoop.now
+        lastReceived = Uptime.now
         hasReceived = true
         if let sentAt { roundTrip = min(roundTrip, lastReceived - min(sentAt, lastReceived)) }
         sentAt = nil
@@ -148,7 +149,8 @@ final class Wire {
       },
       { _, _, message, length, _, _, abstract in
         guard let message, length > 0, let wire = Wire.wire(abstract) else { return }
-        wire.farewell = String(decoding: UnsafeRawBufferPointer(start: message, count: Int(length)), as: UTF8.self)
+        wire.disconnectMessage = String(
+          decoding: UnsafeRawBufferPointer(start: message, count: Int(length)), as: UTF8.self)
       })
   }
 }

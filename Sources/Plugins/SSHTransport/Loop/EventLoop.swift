@@ -53,13 +53,6 @@ final class EventLoop: SerialExecutor {
     close(bell)
   }
 
-  /// Nanoseconds of a clock that only runs forward.
-  static var now: UInt64 {
-    var time = timespec()
-    clock_gettime(CLOCK_MONOTONIC, &time)
-    return UInt64(time.tv_sec) * 1_000_000_000 + UInt64(time.tv_nsec)
-  }
-
   /// Whether the caller is on the loop's thread.
   var isCurrent: Bool {
     let current = pthread_self()
@@ -129,7 +122,7 @@ final class EventLoop: SerialExecutor {
 
   /// Calls a handler once, after some seconds.
   func after(_ seconds: Double, handler: @escaping @Sendable () -> Void) -> Token {
-    let due = Self.now + UInt64(max(0, min(seconds, 1e9)) * 1e9)
+    let due = Uptime.after(seconds)
     let token = state.withLock { state in
       let token = state.nextToken
       state.nextToken += 1
@@ -190,7 +183,7 @@ final class EventLoop: SerialExecutor {
   }
 
   private func fireTimers() {
-    let now = Self.now
+    let now = Uptime.now
     let handlers = state.withLock { state in
       let due = state.timers.filter { $0.value.due <= now }.sorted { $0.value.due < $1.value.due }
       for (token, _) in due { state.timers.removeValue(forKey: token) }
@@ -211,7 +204,7 @@ final class EventLoop: SerialExecutor {
         }
         return -1
       }
-      let now = Self.now
+      let now = Uptime.now
       return due <= now ? 0 : Int32(min((due - now + 999_999) / 1_000_000, 1 << 30))
     }
   }

@@ -11,9 +11,6 @@
 // pipe(2) with flags, which glibc declares for GNU sources only.
 int pipe2(int ends[2], int flags);
 
-// Two connected stream sockets, closed in children. 0, or an errno.
-int quorate_socket_pair(int ends[2]);
-
 // A file that is in memory only, closed in children: its descriptor, or the negative of an errno.
 int quorate_memory_file(void);
 

@@ -6,17 +6,17 @@ internal import Synchronization
 ///
 /// A saved plan has the sums alone, and another run may carry it out. So the cache has a link for each sum. A host compares what
 /// arrives with the sum; a link to a file that has changed since does no harm.
-final class PromisedFiles: Sendable {
+final class PlannedFiles: Sendable {
   private let folder: String?
-  private let known = Mutex<[String: KeptFile]>([:])
+  private let known = Mutex<[String: CachedFile]>([:])
 
   /// Makes an empty collection.
   ///
   /// - Parameter cacheFolder: The cache; nil: what is promised is forgotten with this value.
-  init(cacheFolder: String?) { folder = cacheFolder.map { $0 + "/promised" } }
+  init(cacheFolder: String?) { folder = cacheFolder.map { $0 + "/planned" } }
 
   /// Keeps a file for hosts that are to get it.
-  func add(_ file: KeptFile) {
+  func add(_ file: CachedFile) {
     known.withLock { $0[file.sha256] = file }
     guard let folder else { return }
     mkdir(folder, 0o700)

@@ -1,3 +1,4 @@
+internal import QuoratePluginMessages
 internal import CPluginProcess
 internal import Glibc
 internal import QuorateContracts
@@ -6,44 +7,38 @@ internal import Synchronization
 /// A secret that one thread waits for and another one obtains. The waiting thread is not from the shared pool.
 final class AwaitedSecret: Sendable {
   private let secret = Mutex<SecretBytes?>(nil)
-  private let ends: (read: Int32, write: Int32)
+  private let ends: (read: OwnedDescriptor, write: OwnedDescriptor)
 
   /// Makes a question; nil when no descriptors are left.
   init?() {
-    var ends: [Int32] = [-1, -1]
-    guard pipe2(&ends, O_CLOEXEC) == 0 else { return nil }
-    self.ends = (ends[0], ends[1])
-  }
-
-  deinit {
-    close(ends.read)
-    close(ends.write)
+    guard let ends = try? OwnedDescriptor.pipe() else { return nil }
+    self.ends = ends
   }
 
   /// Ends the wait; nil: there is no such secret.
   func answer(_ secret: SecretBytes?) {
     self.secret.withLock { $0 = secret }
     var byte: UInt8 = 1
-    _ = write(ends.write, &byte, 1)
+    _ = write(ends.write.number, &byte, 1)
   }
 
   /// Waits for the answer. Blocks.
   func wait() -> SecretBytes? {
     var byte: UInt8 = 0
-    while read(ends.read, &byte, 1) < 0 && errno == EINTR {}
+    while read(ends.read.number, &byte, 1) < 0 && errno == EINTR {}
     return secret.withLock { $0 }
   }
 }
 
 /// A plugin's questions to this process, passed on to the source of its secrets.
-final class SecretQuestions: Sendable {
+final class SecretRequests: Sendable {
   private struct Asked {
     var requests: Set<SecretRequest> = []
     /// How many different ones there were, also beyond the limit.
     var count = 0
   }
 
-  let desk: CallDesk
+  let pending: PendingCalls
   private let source: (any SecretSource)?
   private let kind: PluginKind
   private let log: @Sendable (PluginLogLine) -> Void
@@ -53,11 +48,12 @@ final class SecretQuestions: Sendable {
   ///   - kind: What the plugin is.
   ///   - log: Takes messages about the plugin for people.
   init(
-    source: (any SecretSource)?, kind: PluginKind, desk: CallDesk, log: @escaping @Sendable (PluginLogLine) -> Void
+    source: (any SecretSource)?, kind: PluginKind, pending: PendingCalls,
+    log: @escaping @Sendable (PluginLogLine) -> Void
   ) {
     self.source = source
     self.kind = kind
-    self.desk = desk
+    self.pending = pending
     self.log = log
   }
 
@@ -70,7 +66,7 @@ final class SecretQuestions: Sendable {
     guard let source, let purpose = SecretRequest.Purpose(rawValue: purpose),
       kind == .transport || purpose == .loginPassword
     else { return nil }
-    let request = SecretRequest(purpose: purpose, subject: subject, plugin: desk.name)
+    let request = SecretRequest(purpose: purpose, subject: subject, plugin: pending.name)
     let number = asked.withLock { asked -> Int? in
       if asked.requests.contains(request) { return nil }
       asked.count += 1
@@ -85,8 +81,8 @@ final class SecretQuestions: Sendable {
       }
       return nil
     }
-    desk.hold()
-    defer { desk.release() }
+    pending.hold()
+    defer { pending.release() }
     return await source.secret(request)
   }
 }

@@ -3,9 +3,9 @@ internal import Synchronization
 
 /// The calls of one carrier that wait for an answer: each ends once, by an answer, its deadline, a cancellation or the end
 /// of the plugin.
-final class CallDesk: Sendable {
+final class PendingCalls: Sendable {
   /// How the plugin is spoken to. None of these blocks.
-  struct Way: Sendable {
+  struct Channel: Sendable {
     /// Asks.
     var ask: @Sendable (_ call: UInt64) -> Void
     /// Says that a call is no longer waited for.
@@ -16,14 +16,14 @@ final class CallDesk: Sendable {
 
   private struct Waiting {
     var function: String
-    var way: Way
+    var channel: Channel
     var continuation: CheckedContinuation<Result<CarriedReply, PluginFault>, Never>
     /// nil: never.
     var deadline: Duration?
     var timer: Task<Void, Never>?
     /// When it was asked, and for how long deadlines had stood still until then.
     var since = ContinuousClock.now
-    var stoodStill: Duration
+    var pausedTime: Duration
     /// Its timer ended while deadlines stood still: it gets another one when they run again.
     var isPaused = false
     var isCancelled = false
@@ -37,13 +37,13 @@ final class CallDesk: Sendable {
     var held = 0
     var heldSince = ContinuousClock.now
     /// For how long deadlines stood still before that.
-    var stoodStill = Duration.zero
+    var pausedTime = Duration.zero
 
     /// How much time a call has left; nil: it may take as long as it likes.
     func left(_ entry: Waiting) -> Duration? {
       let now = ContinuousClock.now
-      let stoodStill = stoodStill + (held > 0 ? now - heldSince : .zero) - entry.stoodStill
-      return entry.deadline.map { $0 - (now - entry.since - stoodStill) }
+      let pausedTime = pausedTime + (held > 0 ? now - heldSince : .zero) - entry.pausedTime
+      return entry.deadline.map { $0 - (now - entry.since - pausedTime) }
     }
   }
 
@@ -74,7 +74,7 @@ final class CallDesk: Sendable {
   /// Asks, and waits.
   ///
   /// - Parameter function: What is asked; ``PluginFault/loading``: to be loaded.
-  func perform(_ function: String, deadline: Duration?, _ way: Way) async throws(PluginFault) -> CarriedReply {
+  func perform(_ function: String, deadline: Duration?, _ channel: Channel) async throws(PluginFault) -> CarriedReply {
     let call = Self.lastCall.add(1, ordering: .relaxed).newValue
     let result = await withTaskCancellationHandler {
       await withCheckedContinuation { continuation in
@@ -83,19 +83,20 @@ final class CallDesk: Sendable {
           if let fault = state.fault {
             return fault.kind == .closed ? fault : PluginFault(plugin: name, call: function, .ended(because: fault))
           }
-          let stoodStill = state.stoodStill + (state.held > 0 ? ContinuousClock.now - state.heldSince : .zero)
+          let pausedTime = state.pausedTime + (state.held > 0 ? ContinuousClock.now - state.heldSince : .zero)
           state.waiting[call] = Waiting(
-            function: function, way: way, continuation: continuation, deadline: deadline, stoodStill: stoodStill)
+            function: function, channel: channel, continuation: continuation, deadline: deadline, pausedTime: pausedTime
+          )
           return nil
         }
         if let refusal { return continuation.resume(returning: .failure(refusal)) }
         if let deadline { setTimer(call, deadline) }
-        way.ask(call)
+        channel.ask(call)
         let isCancelled = state.withLock { state in
           state.waiting[call]?.isAsked = true
           return state.waiting[call]?.isCancelled == true
         }
-        if isCancelled { cancel(call, way) }
+        if isCancelled { cancel(call, channel) }
       }
     } onCancel: {
       // Never before it was asked: the plugin could not know which call is meant.
@@ -103,7 +104,7 @@ final class CallDesk: Sendable {
         state.waiting[call]?.isCancelled = true
         return state.waiting[call]?.isAsked == true
       }
-      if isAsked { cancel(call, way) }
+      if isAsked { cancel(call, channel) }
     }
     return try result.get()
   }
@@ -161,7 +162,7 @@ final class CallDesk: Sendable {
     let resumed = state.withLock { state -> [(UInt64, Duration)] in
       state.held -= 1
       guard state.held == 0 else { return [] }
-      state.stoodStill += ContinuousClock.now - state.heldSince
+      state.pausedTime += ContinuousClock.now - state.heldSince
       return state.waiting.compactMap { call, entry in
         guard entry.isPaused, let left = state.left(entry) else { return nil }
         return (call, left)
@@ -170,9 +171,9 @@ final class CallDesk: Sendable {
     for (call, left) in resumed { setTimer(call, left) }
   }
 
-  private func cancel(_ call: UInt64, _ way: Way) {
+  private func cancel(_ call: UInt64, _ channel: Channel) {
     setTimer(call, PluginLimits.grace, afterCancel: true)
-    way.cancel(call)
+    channel.cancel(call)
   }
 
   /// A call may have waited for long enough.
@@ -206,7 +207,7 @@ final class CallDesk: Sendable {
       let fault = PluginFault(plugin: name, call: entry.function, kind)
       end(fault, call: call)
       entry.continuation.resume(returning: .failure(fault))
-      entry.way.end()
+      entry.channel.end()
     }
   }
 

@@ -5,7 +5,7 @@ import Synchronization
 /// What ssh asks during the login: passphrases of keys and PINs of tokens. The answers come from this program's own
 /// source of secrets, through a script that ssh runs for each question (`SSH_ASKPASS`) and two named pipes in the
 /// private folder.
-final class PassphraseQuestions: Sendable {
+final class PassphrasePrompts: Sendable {
   /// The script. The question goes out as one line, and the answer comes back as one; an empty line means no answer.
   /// A message that only asks the user to touch a token needs none.
   static let script = """
@@ -72,7 +72,7 @@ final class PassphraseQuestions: Sendable {
 
   /// How long the user took to answer, in nanoseconds.
   var spent: UInt64 {
-    state.withLock { state in state.spent + (state.askedAt.map { ClientRun.now - $0 } ?? 0) }
+    state.withLock { state in state.spent + (state.askedAt.map { Uptime.now - $0 } ?? 0) }
   }
 
   /// Reads the current question, and gets the answer.
@@ -85,7 +85,7 @@ final class PassphraseQuestions: Sendable {
           return nil
         }
         defer { state.line = [] }
-        state.askedAt = ClientRun.now
+        state.askedAt = Uptime.now
         return String(decoding: state.line, as: UTF8.self)
       }
       if let question { Task { await answer(question) } }
@@ -97,7 +97,7 @@ final class PassphraseQuestions: Sendable {
     var secret: SecretBytes?
     if let subject { secret = await secrets.secret(SecretRequest(purpose: .keyPassphrase, subject: subject)) }
     state.withLock { state in
-      state.spent += state.askedAt.map { ClientRun.now - $0 } ?? 0
+      state.spent += state.askedAt.map { Uptime.now - $0 } ?? 0
       state.askedAt = nil
       state.asked.append((subject ?? HostWords.printable(question), secret != nil))
     }

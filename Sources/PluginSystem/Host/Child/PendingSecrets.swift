@@ -3,7 +3,7 @@ internal import QuoratePluginMessages
 internal import Synchronization
 
 /// In a plugin's process: the secrets that it has asked for, each waited for on its own thread.
-final class AskedSecrets: Sendable {
+final class PendingSecrets: Sendable {
   private struct State {
     var last: UInt64 = 0
     var waiting: [UInt64: AwaitedSecret] = [:]

@@ -4,7 +4,7 @@ internal import QuorateContracts
 
 /// A descriptor of the caller's, used through a duplicate: the caller may close its own at any time, and one
 /// descriptor may serve two purposes at once (epoll takes each number only once).
-final class LentDescriptor {
+final class BorrowedDescriptor {
   /// Reads and writes without blocking.
   let io: DescriptorIO
   private var watch: (token: EventLoop.Token, loop: EventLoop)?

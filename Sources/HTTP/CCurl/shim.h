@@ -90,7 +90,7 @@ static inline CURLcode quorate_curl_on_tls(CURL *easy, curl_ssl_ctx_callback cal
 }
 
 // libcurl's log. The error buffer keeps only the first error.
-static inline CURLcode quorate_curl_on_account(CURL *easy, curl_debug_callback call, void *context) {
+static inline CURLcode quorate_curl_on_log(CURL *easy, curl_debug_callback call, void *context) {
   CURLcode code = curl_easy_setopt(easy, CURLOPT_DEBUGFUNCTION, call);
   if (!code) code = curl_easy_setopt(easy, CURLOPT_DEBUGDATA, context);
   return code ? code : curl_easy_setopt(easy, CURLOPT_VERBOSE, 1L);

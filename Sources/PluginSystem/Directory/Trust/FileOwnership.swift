@@ -3,7 +3,7 @@ internal import QuorateCore
 
 /// A file's owner, and who may write it. A plugin's files must belong to root or the user, and no one else may write
 /// them: anyone who can decides what runs as the user.
-struct FileStanding {
+struct FileOwnership {
   let path: String
   let owner: uid_t
   let mode: mode_t
@@ -35,7 +35,7 @@ struct FileStanding {
   func faults(at position: SourcePosition? = nil, isAround: Bool = false) -> [Finding] {
     var faults: [Finding] = []
     if owner != 0 && owner != geteuid() {
-      let name = getpwuid(owner).map { String(cString: $0.pointee.pw_name) } ?? "the user \(owner)"
+      let name = UserAccount(owner)?.name ?? "the user \(owner)"
       faults.append(
         Finding(
           .error, code: "plugin.owner", position: position, what: "`\(path)` belongs to \(name)",
@@ -64,7 +64,7 @@ struct FileStanding {
       var status = stat()
       let name = folder.isEmpty ? "/" : folder
       if stat(name, &status) == 0 {
-        faults += FileStanding(status, path: name).faults(at: position, isAround: top.isEmpty)
+        faults += FileOwnership(status, path: name).faults(at: position, isAround: top.isEmpty)
       }
     }
     return faults

@@ -2,7 +2,7 @@ import QuorateContracts
 
 /// Recognizes ssh(1)'s messages about a failed connection. The sentences are those of OpenSSH 8 and 9, which does not
 /// translate them; unknown ones are quoted.
-struct ClientWords: Sendable {
+struct ClientMessages: Sendable {
   private let lines: [String]
 
   /// Reads standard error and the log.
@@ -27,7 +27,7 @@ struct ClientWords: Sendable {
         .unreachable, host: host,
         why: "ssh could not connect to \(identity.address)"
           + (lines.isEmpty ? "" : ": \(HostWords.printable(lines.suffix(3).joined(separator: "\n")))"),
-        fix: "try it by hand: ssh -v \(identity.byHand)")
+        fix: "try it by hand: ssh -v \(identity.manualLogin)")
   }
 
   // MARK: Host keys
@@ -72,21 +72,13 @@ struct ClientWords: Sendable {
     guard line("Host key verification failed") != nil || line("Host certificate") != nil else { return nil }
     return error(
       "the host key of \(identity.address), or of a jump host, could not be verified",
-      "see what ssh -v \(identity.byHand) says")
+      "see what ssh -v \(identity.manualLogin) says")
   }
 
   /// A word that is safe in a command; nil: it has other characters. A jump host's banner may look like ssh's own
   /// lines.
   private static func name(_ word: String?) -> String? {
-    let isPlain = { (byte: UInt8) in
-      switch byte {
-      case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"),
-        UInt8(ascii: "0")...UInt8(ascii: "9"):
-        true
-      default: "._:[]-".utf8.contains(byte)
-      }
-    }
-    return word.flatMap { !$0.isEmpty && $0.utf8.allSatisfy(isPlain) ? $0 : nil }
+    word.flatMap { !$0.isEmpty && $0.isAlphanumeric(or: "._:[]-") ? $0 : nil }
   }
 
   /// A path as it is typed in a command, with `~/` for the home folder.
@@ -144,7 +136,7 @@ struct ClientWords: Sendable {
       .authenticationFailed, host: host, why: "\(identity.address) rejected the login of \(identity.user)\(methods)",
       fix:
         "check that the login name is right, that ~\(identity.user)/.ssh/authorized_keys on the host contains your "
-        + "key, and which keys `ssh -v \(identity.byHand)` offers; a key with a passphrase must be in an agent "
+        + "key, and which keys `ssh -v \(identity.manualLogin)` offers; a key with a passphrase must be in an agent "
         + "(ssh-add)")
   }
 

@@ -3,7 +3,7 @@ internal import Synchronization
 
 /// Certificates that were already parsed. A run reads the same ones many times: the CA's on every host and for every pair, and all
 /// of them again after a change. OpenSSL 3 spends most of that time finding a decoder for the public key.
-final class KnownCertificates: Sendable {
+final class CertificateCache: Sendable {
   private struct State {
     private var read: [[UInt8]: [Certificate]] = [:]
     private var parsed: [[UInt8]: ParsedCertificate] = [:]
@@ -12,8 +12,8 @@ final class KnownCertificates: Sendable {
     mutating func certificates(in text: [UInt8]) throws(PluginError) -> [Certificate] {
       if let known = read[text] { return known }
       let certificates = try Certificate.all(in: text)
-      guard KnownCertificates.isPublic(text), text.count <= 16_384 else { return certificates }
-      if read.count >= KnownCertificates.most { self = State() }
+      guard CertificateCache.isPublic(text), text.count <= 16_384 else { return certificates }
+      if read.count >= CertificateCache.most { self = State() }
       read[text] = certificates
       return certificates
     }

@@ -5,7 +5,7 @@ internal import QuoratePluginMessages
 internal import Synchronization
 
 /// What a plugin wrote last on its standard error before it ended, which is mostly why.
-struct LastWords {
+struct CrashOutput {
   /// One line; nil: it wrote nothing.
   private(set) var text: String?
   /// The first line of a panic in Rust, whose second one says why.
@@ -41,7 +41,7 @@ struct LastWords {
 /// discarded.
 final class ErrorReader: Sendable {
   private struct State {
-    var words = LastWords()
+    var words = CrashOutput()
     var isDone = false
   }
 
@@ -52,11 +52,7 @@ final class ErrorReader: Sendable {
   /// - Parameter plugin: The plugin's name, for errors.
   /// - Returns: The reader, and the end that the process writes to.
   static func start(plugin: String) throws(PluginFault) -> (reader: ErrorReader, writeEnd: OwnedDescriptor) {
-    var ends: [Int32] = [-1, -1]
-    guard pipe2(&ends, O_CLOEXEC) == 0 else {
-      throw PluginFault(plugin: plugin, .notStarted(why: String(cString: strerror(errno))))
-    }
-    let (readEnd, writeEnd) = (OwnedDescriptor(owning: ends[0]), OwnedDescriptor(owning: ends[1]))
+    let (readEnd, writeEnd) = try OwnedDescriptor.pipe(for: plugin)
     let reader = ErrorReader()
     let isStarted = DetachedThread.start {
       var lines = LineReader(readEnd, longest: 65_536)
@@ -69,7 +65,7 @@ final class ErrorReader: Sendable {
 
   /// The last words of a process that has ended. Blocks for at most half a second, if a child keeps its standard
   /// error open.
-  func lastWords() -> String? {
+  func crashOutput() -> String? {
     for _ in 0..<250 {
       if state.withLock({ $0.isDone }) { break }
       poll(nil, 0, 2)

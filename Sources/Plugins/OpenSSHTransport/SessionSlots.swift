@@ -3,7 +3,7 @@ import Synchronization
 
 /// Limits how many commands run on a connection at once: eight, or fewer if sshd allows fewer. Turns are given in the
 /// order of asking.
-final class CallTurns: Sendable {
+final class SessionSlots: Sendable {
   /// At most this many; sshd's `MaxSessions` is 10 by default.
   static let most = 8
 
@@ -13,11 +13,11 @@ final class CallTurns: Sendable {
   }
 
   private struct State {
-    var limit = CallTurns.most
+    var limit = SessionSlots.most
     var running = 0
     var nextID: UInt64 = 0
     var waiting: [(id: UInt64, continuation: CheckedContinuation<Answer, Never>)] = []
-    var goneBefore: [UInt64: Answer] = [:]
+    var abandoned: [UInt64: Answer] = [:]
     var isClosed = false
   }
 
@@ -44,7 +44,7 @@ final class CallTurns: Sendable {
       await withCheckedContinuation { continuation in
         let answer = state.withLock { state -> Answer? in
           if state.isClosed { return .closed }
-          if let gone = state.goneBefore.removeValue(forKey: id) { return gone }
+          if let gone = state.abandoned.removeValue(forKey: id) { return gone }
           if state.running < state.limit, isFirst || state.waiting.isEmpty {
             state.running += 1
             return .granted
@@ -57,7 +57,7 @@ final class CallTurns: Sendable {
     } onCancel: {
       leave(id, .cancelled)
     }
-    state.withLock { _ = $0.goneBefore.removeValue(forKey: id) }
+    state.withLock { _ = $0.abandoned.removeValue(forKey: id) }
     return answer
   }
 
@@ -109,7 +109,7 @@ final class CallTurns: Sendable {
   private func leave(_ id: UInt64, _ answer: Answer) {
     let continuation = state.withLock { state -> CheckedContinuation<Answer, Never>? in
       guard let index = state.waiting.firstIndex(where: { $0.id == id }) else {
-        state.goneBefore[id] = answer
+        state.abandoned[id] = answer
         return nil
       }
       return state.waiting.remove(at: index).continuation

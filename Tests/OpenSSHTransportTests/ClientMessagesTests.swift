@@ -3,7 +3,7 @@ import QuorateContracts
 import SSHTestHost
 import Testing
 
-@Suite struct ClientWordsTests {
+@Suite struct ClientMessagesTests {
   private static let identity = ClientIdentity("user ops\nhostname 10.0.0.6\nport 2222\n")
 
   /// What ssh says, and the resulting error.
@@ -58,7 +58,7 @@ import Testing
   func `ssh's messages are told apart`(_ index: Int) throws {
     let identity = try #require(Self.identity)
     let (said, code, why) = Self.cases[index]
-    let error = ClientWords(said).error(host: "infra0", identity: identity)
+    let error = ClientMessages(said).error(host: "infra0", identity: identity)
     #expect(error.code == code)
     #expect(error.why == why)
     #expect(error.host == "infra0" && !error.fix.isEmpty)
@@ -67,7 +67,7 @@ import Testing
   @Test func `An unknown or changed host key comes with the exact commands that add it`() throws {
     var identity = try #require(Self.identity)
     identity.knownHosts = "/etc/quorate/known"
-    let unknown = ClientWords(
+    let unknown = ClientMessages(
       "No ED25519 host key is known for [10.0.0.6]:2222 and you have requested strict checking."
     )
     .error(host: "infra0", identity: identity)
@@ -79,7 +79,7 @@ import Testing
       identity.scan("[10.0.0.6]:2222", type: "ECDSA")
         == "ssh -J first ssh://ops@bastion:2200 ssh-keyscan -p 2222 -t ecdsa 10.0.0.6")
     #expect(identity.scan("bastion", type: "ED25519") == "ssh-keyscan -t ed25519 bastion")
-    let changed = ClientWords(
+    let changed = ClientMessages(
       "The fingerprint for the ECDSA key sent by the remote host is\nSHA256:x.\nOffending ECDSA key in /k:3\n"
         + "Host key for bastion has changed and you have requested strict checking."
     ).error(host: "infra0", identity: identity)
@@ -89,12 +89,13 @@ import Testing
 
   @Test func `The command to try by hand has the port, the user and the configuration`() throws {
     let identity = try #require(Self.identity)
-    #expect(ClientWords("").error(host: "a", identity: identity).fix == "try it by hand: ssh -v -p 2222 ops@10.0.0.6")
+    #expect(
+      ClientMessages("").error(host: "a", identity: identity).fix == "try it by hand: ssh -v -p 2222 ops@10.0.0.6")
     let settings = try OpenSSHSettings(
       .object(["configFile": .string("/e/my config"), "user": .string("ops")]), baseFolder: "/")
     let client = ClientArguments(
       settings, endpoint: HostEndpoint(host: "infra0", port: 2222), configuration: "/c", place: "/p")
-    #expect(client.byHand == "-F '/e/my config' -l ops -p 2222 infra0")
+    #expect(client.manualLogin == "-F '/e/my config' -l ops -p 2222 infra0")
   }
 
   @Test func `No output of ssh or a host breaks the parser`() throws {
@@ -104,7 +105,7 @@ import Testing
       + "The fingerprint for the ED25519 key sent by the remote host is\nSHA256:x.\nHost key for a has changed and you have "
       + "requested strict checking.\n"
     Mutations(seed: 11).run(Array(text.utf8), rounds: 3000) { bytes in
-      let error = ClientWords(String(decoding: bytes, as: UTF8.self)).error(host: "a", identity: identity)
+      let error = ClientMessages(String(decoding: bytes, as: UTF8.self)).error(host: "a", identity: identity)
       #expect(!error.why.isEmpty && !error.why.contains("\n"))
     }
     Mutations(seed: 12).run(Array("user ops\nhostname 10.0.0.6\nport 2222\n".utf8), rounds: 3000) { bytes in

@@ -6,24 +6,24 @@ import Testing
 @testable import QuoratePluginHost
 
 /// How a call ends if several things could end it.
-@Suite struct CallDeskTests {
+@Suite struct PendingCallsTests {
   /// One call, and what happened to the plugin.
   private final class Attempt: Sendable {
-    let desk = CallDesk(plugin: "acme", canEnd: true)
+    let pending = PendingCalls(plugin: "acme", canEnd: true)
     let isEnded = Atomic(false)
     let isAnswered = Atomic(false)
 
     /// Asks, and answers some time after the deadline or before it.
     func run(deadline: Duration, late: Duration) async {
-      let way = CallDesk.Way(
+      let channel = PendingCalls.Channel(
         ask: { [self] call in
           let due = ContinuousClock.now + deadline + late
           DetachedThread.start { [self] in
             while ContinuousClock.now < due {}
-            desk.answer(call, CarriedReply(status: .ok))
+            pending.answer(call, CarriedReply(status: .ok))
           }
         }, cancel: { _ in }, end: { [self] in isEnded.store(true, ordering: .relaxed) })
-      let reply = try? await desk.perform("x", deadline: deadline, way)
+      let reply = try? await pending.perform("x", deadline: deadline, channel)
       isAnswered.store(reply != nil, ordering: .relaxed)
     }
   }
@@ -37,7 +37,7 @@ import Testing
     }
     // By now, everything that the last attempts began has ended.
     for attempt in attempts.dropLast(10) where attempt.isAnswered.load(ordering: .relaxed) {
-      #expect(attempt.desk.fault == nil && !attempt.isEnded.load(ordering: .relaxed))
+      #expect(attempt.pending.fault == nil && !attempt.isEnded.load(ordering: .relaxed))
     }
   }
 }

@@ -4,7 +4,7 @@ import QuorateProcesses
 
 /// A stream from the host to an address: `ssh -W` through the master, between its pipes and a socket of the caller's,
 /// on its own thread. Pipes and socket are separate so that each direction can end on its own.
-enum StreamCarrier {
+enum StreamPump {
   /// The result of an attempt.
   enum Outcome: Sendable {
     /// One end of a socket pair, for the caller.
@@ -31,7 +31,7 @@ enum StreamCarrier {
       process.end()
       return .failure(error)
     }
-    let deadline = ClientRun.moment(in: seconds)
+    let deadline = Uptime.after(seconds)
     var said: [UInt8] = []
     var buffer = [UInt8](repeating: 0, count: 4096)
     let sign = Array("master session id".utf8)
@@ -40,7 +40,7 @@ enum StreamCarrier {
       if count > 0 {
         said.append(contentsOf: buffer[..<count])
         if said.count > 1 << 20 { said.removeFirst(1 << 19) }
-        if contains(said, sign) { break }
+        if said.firstRange(of: sign) != nil { break }
         continue
       }
       if count == 0 {
@@ -49,7 +49,7 @@ enum StreamCarrier {
         return .success(.refused(String(decoding: said, as: UTF8.self)))
       }
       if let reason = stop.reason { return give(up: reason) }
-      let now = ClientRun.now
+      let now = Uptime.now
       if now >= deadline {
         return give(
           up: TransportError(
@@ -62,27 +62,13 @@ enum StreamCarrier {
       ]
       poll(&entries, 2, Int32((deadline - now) / 1_000_000 + 1))
     }
-    var ends: [Int32] = [-1, -1]
-    guard socketpair(AF_UNIX, Int32(SOCK_STREAM.rawValue) | Int32(SOCK_CLOEXEC.rawValue), 0, &ends) == 0 else {
-      return give(up: .noDescriptors(host: name))
-    }
-    let far = ends[1]
+    guard let (near, far) = FileDescriptors.socketPair() else { return give(up: .noDescriptors(host: name)) }
     guard DetachedThread.start({ carry(process, far) }) else {
-      close(ends[0])
+      close(near)
       close(far)
-      return give(up: TransportError(.internal, host: name, why: "the system allows no more threads"))
+      return give(up: .noThreads(host: name))
     }
-    return .success(.connected(ends[0]))
-  }
-
-  private static func contains(_ bytes: [UInt8], _ word: [UInt8]) -> Bool {
-    guard let first = word.first else { return true }
-    var start = 0
-    while let index = bytes[start...].firstIndex(of: first), bytes.count - index >= word.count {
-      if bytes[index..<index + word.count].elementsEqual(word) { return true }
-      start = index + 1
-    }
-    return false
+    return .success(.connected(near))
   }
 
   // MARK: Carrying
