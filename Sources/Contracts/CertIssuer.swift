@@ -1,19 +1,19 @@
 /// Turns certificate signing requests into certificates. It sees CSRs only, never a private key of a leaf.
 ///
 /// **Who calls it.** The runner, on the operator's machine, at the beginning of the stage that has certificates to
-/// issue (`files`, later `update`) and before that stage touches a host, or any that is there for it alone: first ``authority(_:)``, then ``issue(_:)``
-/// with all requests of the stage as one batch. Keys are made meanwhile, so nothing may be assumed of their order.
+/// issue (`files`, later `update`) and before that stage touches a host or a stage that exists only for it: first
+/// ``authority(_:)``, then ``issue(_:)`` with all requests of the stage as one batch. Keys are made meanwhile, so
+/// nothing may be assumed of their order.
 ///
-/// **How often.** ``authority(_:)`` is called once in a run that issues a certificate or writes a CA made by that
-/// run, and not in any other run. `quorate plugins doctor` also calls it, if a CA exists. ``issue(_:)`` is called
-/// once when certificates are due, and at most three times if requests were refused for now. A request that was
-/// answered ``IssueAnswer/pending(token:awaiting:)`` comes again in later runs, never in the same one: the same
-/// bytes, with the token, as long as the same certificate is wanted. The issuer is not told when it is no longer
-/// wanted.
+/// **How often.** ``authority(_:)`` is called once in a run that issues a certificate or writes a CA made by that run,
+/// and not in any other run. `quorate plugins doctor` also calls it, if a CA exists. ``issue(_:)`` is called once when
+/// certificates are due, and at most three times if requests were refused as retryable. A request that was answered
+/// ``IssueAnswer/pending(token:awaiting:)`` comes again in later runs, never in the same one: the same bytes, with the
+/// token, as long as the same certificate is wanted. The issuer is not told when it is no longer wanted.
 ///
 /// **Idempotence.** The same certificate may be asked for again after a crash, with another key and without a token.
 /// Issuing twice is allowed, and each answer must be right on its own. A request that is still pending under the same
-/// id has then been given up. ``authority(_:)`` must not make a second CA if it is given one.
+/// id is then abandoned. ``authority(_:)`` must not make a second CA if it is given one.
 ///
 /// **Cancellation.** An issuer that is waiting for a person stops waiting and throws. What it issued so far is lost
 /// to the caller, which asks again in its next run.
@@ -55,7 +55,7 @@ public struct AuthorityMaterial: Sendable {
   /// Its private key, PEM; nil if only the issuer has it or none is needed.
   public var key: SecretBytes?
 
-  /// Makes a value.
+  /// Creates a value.
   public init(certificate: [UInt8], key: SecretBytes? = nil) {
     self.certificate = certificate
     self.key = key
@@ -69,7 +69,7 @@ public struct AuthorityRequest: Sendable {
   /// What a new CA looks like.
   public var profile: AuthorityProfile
 
-  /// Makes a request.
+  /// Creates a request.
   public init(existing: AuthorityMaterial?, profile: AuthorityProfile) {
     self.existing = existing
     self.profile = profile
@@ -84,12 +84,12 @@ public struct AuthorityProfile: Sendable, Codable, Hashable {
   public var commonNameIsSAN: Bool
   /// The key's algorithm.
   public var keyAlgorithm: KeyAlgorithm
-  /// The first moment it is valid.
+  /// The start of its validity.
   public var notBefore: Instant
-  /// The last moment it is valid.
+  /// The end of its validity.
   public var notAfter: Instant
 
-  /// Makes a profile.
+  /// Creates a profile.
   public init(
     commonName: String, commonNameIsSAN: Bool, keyAlgorithm: KeyAlgorithm, notBefore: Instant, notAfter: Instant
   ) {
@@ -108,7 +108,7 @@ public struct AuthorityReply: Sendable {
   /// Whether this call made it.
   public var isNew: Bool
 
-  /// Makes a reply.
+  /// Creates a reply.
   public init(material: AuthorityMaterial, isNew: Bool) {
     self.material = material
     self.isNew = isNew
@@ -122,7 +122,7 @@ public struct IssueBatch: Sendable {
   /// The requests.
   public var requests: [IssueRequest]
 
-  /// Makes a batch.
+  /// Creates a batch.
   public init(authority: AuthorityMaterial, requests: [IssueRequest]) {
     self.authority = authority
     self.requests = requests
@@ -137,15 +137,15 @@ public struct IssueRequest: Sendable, Codable {
   public var csr: [UInt8]
   /// What the certificate must say. An issuer may refuse; it may not change it.
   public var profile: CertificateProfile
-  /// The first moment it should be valid.
+  /// The start of the requested validity.
   public var notBefore: Instant
-  /// The last moment it may be valid.
+  /// The latest end of its validity.
   public var notAfter: Instant
-  /// The token of an earlier run's `pending` answer to the same request; nil: it is asked for the first time, or another
-  /// issuer was asked before.
+  /// The token from an earlier run's `pending` answer to the same request; nil on the first request, or if it went to
+  /// another issuer before.
   public var token: String?
 
-  /// Makes a request.
+  /// Creates a request.
   public init(
     id: String, csr: [UInt8], profile: CertificateProfile, notBefore: Instant, notAfter: Instant, token: String? = nil
   ) {
@@ -162,17 +162,17 @@ public struct IssueRequest: Sendable, Codable {
 public struct IssueReply: Sendable, Codable {
   /// The request's id.
   public var id: String
-  /// What became of it.
+  /// The result.
   public var answer: IssueAnswer
 
-  /// Makes a reply.
+  /// Creates a reply.
   public init(id: String, answer: IssueAnswer) {
     self.id = id
     self.answer = answer
   }
 }
 
-/// What became of a request.
+/// The result of a request.
 public enum IssueAnswer: Sendable, Codable, Hashable {
   /// Issued: the certificate, then any intermediates, each DER.
   case issued(chain: [[UInt8]])

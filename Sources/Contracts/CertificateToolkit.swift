@@ -8,14 +8,14 @@ public protocol CertificateToolkit: Sendable {
   /// - Throws: ``PluginError`` when the library fails.
   func makeKeys(for profiles: [CertificateProfile]) async throws(PluginError) -> [KeyAndRequest]
 
-  /// Whether a signing request is the one that this key's owner makes for a profile: the same subject, names, usages
-  /// and public key, nothing else in it, and signed with the key. A request that rested on a host is checked so before
-  /// it is handed to an issuer.
+  /// Whether a signing request matches a profile and a key: the same subject, names, usages and public key, nothing
+  /// else in it, and signed with the key. A request that was stored on a host gets this check before it is handed to an
+  /// issuer.
   func isRequest(_ csr: [UInt8], for profile: CertificateProfile, madeWith key: SecretBytes) -> Bool
 
   /// Reads a certificate from PEM (the first one in the text) or DER.
   ///
-  /// - Throws: ``PluginError`` when it is none.
+  /// - Throws: ``PluginError`` if it is not a certificate.
   func parse(certificate: [UInt8]) throws(PluginError) -> ParsedCertificate
 
   /// The certificates in a file: PEM (at most 16, in order) or DER (one). Each is returned as DER.
@@ -23,15 +23,15 @@ public protocol CertificateToolkit: Sendable {
   /// - Throws: ``PluginError`` when there is none, or one cannot be read.
   func certificates(in file: [UInt8]) throws(PluginError) -> [[UInt8]]
 
-  /// SHA-256 of the public key that belongs to a private key (PEM: PKCS #1, SEC 1 or PKCS #8), lower-case
-  /// hexadecimal: comparable with ``ParsedCertificate/publicKeyFingerprint``.
+  /// SHA-256 of the public key that belongs to a private key (PEM: PKCS #1, SEC 1 or PKCS #8), lowercase hexadecimal:
+  /// comparable with ``ParsedCertificate/publicKeyFingerprint``.
   func publicKeyFingerprint(ofKey key: SecretBytes) throws(PluginError) -> String
 
   /// Whether a CA signed a certificate, and the certificate's issuer is the CA's subject. If the text has several
   /// CAs, one of them is enough. Validity is not checked.
   func isIssued(_ certificate: [UInt8], by authority: [UInt8]) -> Bool
 
-  /// Checks what an issuer returned against what it was asked for (the design's rule 5), and writes it as a file.
+  /// Checks what an issuer returned against what it was asked for, and writes it as a file.
   ///
   /// - Parameters:
   ///   - chain: The certificate and any intermediates, DER.
@@ -49,7 +49,7 @@ public struct KeyAndRequest: Sendable {
   /// The request (PKCS #10), DER.
   public var csr: [UInt8]
 
-  /// Makes a pair.
+  /// Creates a pair.
   public init(key: SecretBytes, csr: [UInt8]) {
     self.key = key
     self.csr = csr

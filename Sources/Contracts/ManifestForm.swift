@@ -1,10 +1,10 @@
-/// What a manifest is: what a ``ManifestWriter`` writes and a ``ServiceManager`` runs. Both say it in their descriptors, so
-/// that two which do not fit are refused before a host is reached.
+/// The format of a manifest, which a ``ManifestWriter`` writes and a ``ServiceManager`` runs. Both declare it in their
+/// descriptors, so that a mismatch is refused before any host is contacted.
 public struct ManifestForm: Sendable, Codable, Hashable, RawRepresentable {
   /// The form's name.
   public var rawValue: String
 
-  /// Makes a form; a plugin may have one of its own.
+  /// Creates a form; a plugin may define its own.
   public init(rawValue: String) { self.rawValue = rawValue }
 
   /// A pod's manifest in the kubelet's manifests folder (``HostLayout/staticPodManifest``).
@@ -13,14 +13,14 @@ public struct ManifestForm: Sendable, Codable, Hashable, RawRepresentable {
   public static let memberUnit = ManifestForm(rawValue: "member-unit")
 }
 
-/// A service manager and a manifest writer, side by side.
+/// A service manager and a manifest writer that are used together.
 public struct PluginCombination: Sendable, Hashable, CustomStringConvertible {
   /// The service manager's id.
   public var serviceManager: String
   /// The manifest writer's id.
   public var manifestWriter: String
 
-  /// Makes a combination.
+  /// Creates a combination.
   public init(serviceManager: String, manifestWriter: String) {
     self.serviceManager = serviceManager
     self.manifestWriter = manifestWriter

@@ -17,7 +17,7 @@
 /// **Cancellation.** Nothing to undo; a call that is cancelled may simply return.
 ///
 /// **Errors.** A member that cannot be described is a ``Finding`` in the reply; those of the cluster's own phase are
-/// shown. A thrown ``PluginError`` means that the plugin itself cannot go on and ends the command. A file that is
+/// shown. A thrown ``PluginError`` means that the plugin itself cannot continue and ends the command. A file that is
 /// wanted and was not among the probes ends it too. Nothing is retried.
 public protocol ManifestWriter: Sendable {
   /// What it must know about a host to describe its member, including every file that it may want to write.
@@ -29,12 +29,12 @@ public protocol ManifestWriter: Sendable {
 
 /// The files that describe a member.
 public struct ManifestReply: Sendable, Codable, Hashable {
-  /// Files that start nothing by being there (`kubeadmcfg.yaml`).
+  /// Files that do not start anything (`kubeadmcfg.yaml`).
   public var configuration: [DesiredFile]
-  /// The file, or files, whose being there makes the service manager run the member. Written last.
+  /// The files whose presence makes the service manager run the member. Written last.
   ///
-  /// They are text in which a line that begins with `#`, blanks aside, is a comment: a file that differs from this one in
-  /// comments, empty lines and blanks at the ends of lines alone is written, and no member is restarted for it.
+  /// They are text in which a line that begins with `#` (after any blanks) is a comment: a file that differs only in
+  /// comments, empty lines and trailing blanks is rewritten without restarting the member.
   public var manifest: [DesiredFile]
   /// The container images that the manifest names (`k8s.gcr.io/etcd:3.4.13-0`), even if no manifest can be written
   /// yet; empty if no container runs.
@@ -45,7 +45,7 @@ public struct ManifestReply: Sendable, Codable, Hashable {
   /// What was found.
   public var findings: [Finding]
 
-  /// Makes a reply.
+  /// Creates a reply.
   public init(
     configuration: [DesiredFile] = [], manifest: [DesiredFile] = [], images: [String] = [],
     etcdVersion: Version? = nil, findings: [Finding] = []

@@ -1,4 +1,4 @@
-/// How it is found out on a host why its member does not come up or does not serve. All of it only looks.
+/// How to find out on a host why its member does not start or does not serve. All commands are read-only.
 ///
 /// Each command finds in its environment, as `QUORATE_SECONDS`, how many seconds ago the member was started, or a few
 /// minutes if the member was not started by this run. Older log lines are about an earlier start.
@@ -9,11 +9,11 @@ public struct MemberDiagnosis: Sendable, Codable, Hashable {
   /// A command that prints, in one line, why the member does not come up and will not come up by waiting. It prints
   /// nothing while the member still may. A member that reads a large database is slow: it has not failed while its
   /// process runs. One that has ended may have started too early. It counts as failed only if it ended several times,
-  /// or says that its flags are wrong. A line that begins with `nothing runs it` means that something ended the
-  /// member: it is started once more. Nil: this cannot be found out, and a start is waited for until its time is up.
+  /// or says that its flags are wrong. A line that begins with `nothing runs it` means that something ended the member:
+  /// it is started once more. Nil: there is no way to tell, and the run waits for the timeout.
   public var failure: HostCommand?
 
-  /// Makes a value.
+  /// Creates a value.
   public init(logs: [HostCommand] = [], failure: HostCommand? = nil) {
     self.logs = logs
     self.failure = failure

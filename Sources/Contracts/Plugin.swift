@@ -12,7 +12,7 @@ public enum PluginKind: String, Sendable, Codable, Hashable, CaseIterable {
   case snapshotStore
 }
 
-/// What a plugin says of itself before it is made.
+/// A plugin's description, available before it is created.
 public struct PluginDescriptor: Sendable, Codable, Hashable {
   /// Its name in the configuration (`systemd-kubelet`).
   public var id: String
@@ -29,13 +29,13 @@ public struct PluginDescriptor: Sendable, Codable, Hashable {
   /// Whether an issuer keeps the CA's private key itself, so that `ca.keyAt: issuer` can be chosen. No other kind of
   /// plugin does.
   public var keepsAuthorityKey: Bool
-  /// Whether an issuer can do nothing without a CA's certificate that is brought (`ca.certificate`), whose key others keep
-  /// (`ca.keyAt: issuer`).
+  /// Whether an issuer needs an existing CA certificate (`ca.certificate`) whose key is kept elsewhere (`ca.keyAt:
+  /// issuer`).
   public var needsAuthorityCertificate: Bool
   /// Whether an issuer signs only with a CA whose key it is given, and makes none; nil: it does not say.
   public var needsAuthorityKey: Bool?
 
-  /// Makes a descriptor.
+  /// Creates a descriptor.
   public init(
     id: String, kind: PluginKind, version: String, summary: String, settings: SchemaObject,
     manifestForm: ManifestForm? = nil, keepsAuthorityKey: Bool = false,
@@ -53,7 +53,7 @@ public struct PluginDescriptor: Sendable, Codable, Hashable {
   }
 }
 
-/// A plugin that can be made: its descriptor, and how.
+/// A plugin's descriptor and its factory.
 public struct PluginRegistration: Sendable {
   /// How a plugin of each kind is made from its settings.
   public enum Factory: Sendable {
@@ -69,12 +69,12 @@ public struct PluginRegistration: Sendable {
     case snapshotStore(@Sendable (SettingsValue, PluginContext) throws(PluginError) -> any SnapshotStore)
   }
 
-  /// What the plugin says of itself.
+  /// The plugin's description.
   public var descriptor: PluginDescriptor
-  /// How it is made.
+  /// Its factory.
   public var make: Factory
 
-  /// Makes a registration.
+  /// Creates a registration.
   public init(descriptor: PluginDescriptor, make: Factory) {
     self.descriptor = descriptor
     self.make = make
@@ -92,7 +92,7 @@ public struct PluginContext: Sendable {
   /// Takes a sentence about what is being done or awaited now, for everyone to read; never a secret.
   public var progress: @Sendable (String) -> Void
 
-  /// Makes a context.
+  /// Creates a context.
   public init(
     baseFolder: String, secrets: any SecretSource, log: @escaping @Sendable (String) -> Void = { _ in },
     progress: @escaping @Sendable (String) -> Void = { _ in }
@@ -127,12 +127,12 @@ public struct SecretRequest: Sendable, Hashable {
 
   /// What the secret is for.
   public var purpose: Purpose
-  /// Whose it is: a user, a key file. Of a plugin from outside it is whatever that plugin says.
+  /// Whose it is: a user or a key file. An external plugin may put anything here.
   public var subject: String
-  /// The plugin from outside that asks; nil: one that is linked in.
+  /// The external plugin that asks; nil: one that is linked in.
   public var plugin: String?
 
-  /// Makes a request.
+  /// Creates a request.
   public init(purpose: Purpose, subject: String, plugin: String? = nil) {
     self.purpose = purpose
     self.subject = subject
@@ -151,7 +151,7 @@ public struct PluginError: Error, Sendable, Codable, Hashable {
   /// The faulty setting, as a path below `with:` (`identityFile`); nil if no setting is at fault.
   public var setting: String?
 
-  /// Makes an error.
+  /// Creates an error.
   public init(plugin: String, why: String, fix: String = "", setting: String? = nil) {
     self.plugin = plugin
     self.why = why

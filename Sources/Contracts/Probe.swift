@@ -1,4 +1,4 @@
-/// Something a plugin must know of a host. All probes of all plugins are answered by one read-only survey.
+/// A query about a host. One read-only survey answers the probes of all plugins.
 public enum Probe: Sendable, Codable, Hashable {
   /// Kind, mode, owner and size of a path; and its content when it is a regular file of at most `limit` bytes.
   /// A limit of 0 asks for no content.
@@ -10,8 +10,8 @@ public enum Probe: Sendable, Codable, Hashable {
   case folder(path: String)
   /// The output of a command that changes nothing. The id names the answer.
   case command(id: String, HostCommand)
-  /// The answer of an HTTP endpoint of the host's own, asked from the host: status line, headers and body.
-  /// For etcd's metrics listener (`/health`, `/metrics`, `/version`); plain HTTP only.
+  /// The response of an HTTP endpoint on the host, requested from the host: status line, headers and body. For etcd's
+  /// metrics listener (`/health`, `/metrics`, `/version`); plain HTTP only.
   case http(id: String, host: String, port: UInt16, path: String)
   /// The answer of a member's own client endpoint (etcd's JSON gateway), asked on the host. If the host has no
   /// program that speaks TLS, the answer is ``ProbeAnswer/unavailable(_:)``.
@@ -43,7 +43,7 @@ public struct EtcdProbe: Sendable, Codable, Hashable {
   /// Path of the CA certificate on the host.
   public var authority: String
 
-  /// Makes a request.
+  /// Creates a request.
   public init(
     endpoint: NetworkEndpoint, path: String, body: String = "{}", certificate: String, key: String, authority: String
   ) {
@@ -67,7 +67,7 @@ public struct HostCommand: Sendable, Codable, Hashable {
   /// For one of the user's own commands, its name in the pipeline: later commands find its output under that name.
   package var hook: String?
 
-  /// Makes a command; the default limit is 30 seconds.
+  /// Creates a command; the default limit is 30 seconds.
   public init(_ arguments: [String], timeoutSeconds: Int = 30, summary: String = "") {
     self.arguments = arguments
     self.timeoutSeconds = timeoutSeconds
@@ -94,7 +94,7 @@ public struct ProbeAnswers: Sendable, Codable, Hashable {
   /// Answers by ``Probe/key``.
   public var byKey: [String: ProbeAnswer]
 
-  /// Makes a collection of answers.
+  /// Creates a collection of answers.
   public init(_ byKey: [String: ProbeAnswer] = [:]) { self.byKey = byKey }
 
   /// The file at a path; absent if it was not asked for.
@@ -157,7 +157,7 @@ public struct ObservedFile: Sendable, Codable, Hashable {
   /// The content, if it was asked for and is small enough. Nil for a secret file, whose content is kept elsewhere.
   public var content: [UInt8]?
 
-  /// Makes a value.
+  /// Creates a value.
   public init(
     kind: Kind, mode: UInt16 = 0, owner: FileOwner = .root, size: Int = 0, fingerprint: String = "absent",
     content: [UInt8]? = nil
@@ -184,7 +184,7 @@ public struct FileOwner: Sendable, Codable, Hashable, CustomStringConvertible {
   /// The group.
   public var group: String
 
-  /// Makes an owner.
+  /// Creates an owner.
   public init(user: String, group: String) {
     self.user = user
     self.group = group
@@ -212,16 +212,17 @@ public struct DesiredFile: Sendable, Codable, Hashable {
   public enum Content: Sendable, Codable, Hashable {
     /// These bytes.
     case bytes([UInt8])
-    /// What does not exist yet, by the slot's name (a certificate to be issued, an id that a started member has).
+    /// Content that does not exist yet, named by its slot: a certificate to be issued, or the id of a member that has
+    /// not started.
     case slot(String)
   }
 
-  /// Makes a file from text.
+  /// Creates a file from text.
   public init(path: String, mode: UInt16, owner: FileOwner? = nil, text: String) {
     self.init(path: path, mode: mode, owner: owner, content: .bytes(Array(text.utf8)))
   }
 
-  /// Makes a file.
+  /// Creates a file.
   public init(path: String, mode: UInt16, owner: FileOwner? = nil, content: Content) {
     self.path = path
     self.mode = mode
@@ -239,7 +240,7 @@ public struct DesiredFolder: Sendable, Codable, Hashable {
   /// Owner; nil: the service manager's ``ServiceReply/owner``.
   public var owner: FileOwner?
 
-  /// Makes a folder.
+  /// Creates a folder.
   public init(path: String, mode: UInt16 = 0o755, owner: FileOwner? = nil) {
     self.path = path
     self.mode = mode

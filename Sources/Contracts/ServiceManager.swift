@@ -20,8 +20,8 @@
 /// **Cancellation.** Nothing to undo; a call that is cancelled may simply return.
 ///
 /// **Errors.** A host that is not fit is a ``Finding`` in the reply, so that all of them are reported together. A
-/// thrown ``PluginError`` means that the plugin itself cannot go on and ends the command. A file that is wanted and was
-/// not among the probes ends it too. Nothing is retried.
+/// thrown ``PluginError`` means that the plugin itself cannot continue and ends the command. A file that is wanted and
+/// was not among the probes ends it too. Nothing is retried.
 public protocol ServiceManager: Sendable {
   /// What it must know about a host to say what the host needs, including every file that it may want to write.
   func probes(for member: MemberContext) async throws(PluginError) -> [Probe]
@@ -30,11 +30,12 @@ public protocol ServiceManager: Sendable {
   func service(for member: MemberContext, answers: ProbeAnswers) async throws(PluginError) -> ServiceReply
 }
 
-/// What a host needs so that its member runs.
+/// What a host needs to run its member.
 public struct ServiceReply: Sendable, Codable, Hashable {
-  /// Files to be there before the service is (re)started: units, drop-ins, scripts.
+  /// Files that must exist before the service is started or restarted: units, drop-ins, scripts.
   public var files: [DesiredFile]
-  /// Folders to be there too, empty ones for example; those of ``files`` are made anyway. Each is among the probes, as a file.
+  /// Other folders that must exist, such as empty ones; the folders of ``files`` are created anyway. Each must be among
+  /// the probes, as a file.
   public var folders: [DesiredFolder] = []
   /// Commands that make the host notice changed service files (`daemon-reload`, restart of the kubelet). They
   /// run when a file in ``files`` changed, or when ``needsActivation``.
@@ -47,20 +48,20 @@ public struct ServiceReply: Sendable, Codable, Hashable {
   public var start: [HostCommand]
   /// Whether ``start`` is needed although every file is right: the member is not running.
   public var needsStart: Bool
-  /// How a running member is made to take a changed manifest; empty if writing the manifest is enough.
+  /// How to make a running member pick up a changed manifest; empty if writing the manifest is enough.
   public var restart: [HostCommand]
   /// Whether ``restart`` is needed even though every file is right: the member runs something other than its manifest
   /// says, as after a crash between writing the manifest and the restart. It interrupts a running member, so the gate
   /// comes first.
   public var needsRestart: Bool
-  /// A command that prints what tells one instance of the member from another, a line for each that runs on the host, and
-  /// nothing if none does. Another manifest makes another instance; the wait for a restart ends when one answers and
-  /// none of those before is left. Nil: a restart is one of the process that answers, and its start time tells.
+  /// A command that prints an id for each instance of the member that runs on the host, one per line. A changed
+  /// manifest makes a new instance; a restart is complete when one answers and none of the old ones is left. Nil: a
+  /// restart is detected by the start time of the process that answers.
   public var instance: HostCommand?
   /// How to find out why the member does not start or does not serve; nil: errors refer the user to the host's logs.
   public var diagnosis: MemberDiagnosis?
-  /// How a running member is restarted although its manifest did not change (another CA, another image of the same
-  /// name). Safe to repeat, like every command here.
+  /// How to restart a member whose manifest did not change (a new CA, a new image with the same name). Idempotent, like
+  /// every command here.
   public var restartUnchanged: [HostCommand]
   /// Whether a changed `initial-cluster-state` reaches the member only through ``restart``. False if the next start
   /// reads the state from the file anyway, and writing the manifest restarts nothing.
@@ -70,18 +71,18 @@ public struct ServiceReply: Sendable, Codable, Hashable {
   /// manager runs. If something else runs a member on that data, it fails and says so. Safe to repeat, even if
   /// nothing runs or nothing was ever installed.
   public var stop: [HostCommand]
-  /// Files besides ``files`` that running the member leaves in places of Quorate's own (logs, notes, what ``stop`` put
-  /// aside): they go when etcd is taken off the host.
+  /// Files other than ``files`` that the member leaves in Quorate's own folders (logs, state, what ``stop`` moved
+  /// aside). They are deleted when etcd is removed from the host.
   public var traces: [String]
-  /// How the host is made to do without, once the member was stopped and its files are gone (`daemon-reload`, restart of the
-  /// kubelet). Safe to repeat.
+  /// How to clean up after the member was stopped and its files were deleted (`daemon-reload`, restart of the kubelet).
+  /// Idempotent.
   public var retirement: [HostCommand]
   /// Who owns what Quorate writes on this host.
   public var owner: FileOwner
-  /// The container images that running any member takes besides the manifest's own (the sandbox of a pod).
+  /// The container images that a member needs in addition to those in the manifest (a pod's sandbox).
   public var images: [String]
-  /// What the host must have so that its member runs, and whether it has it. Quorate brings what is missing, if the user allows
-  /// it (``HostNeed``). Empty: nothing can be brought, and ``findings`` say what is missing.
+  /// What the host needs to run its member, and whether it has it. Quorate installs what is missing if the user allows
+  /// it (``HostNeed``). Empty: nothing can be installed, and ``findings`` say what is missing.
   public var needs: [HostNeed] = []
   /// Where the container runtime of the member listens, `unix:///run/containerd/containerd.sock`: images are looked
   /// for and loaded there. Nil: no container runs, or it is not known, and the usual sockets are tried.
@@ -90,7 +91,8 @@ public struct ServiceReply: Sendable, Codable, Hashable {
   /// keys and certificates that etcd itself reads (``CertificateRole/isMembers``). Nothing else does, least of all
   /// the CA's key.
   public var memberOwner: FileOwner?
-  /// Whether ``activation`` makes ``memberOwner``, who does not exist yet. Files of that owner are written after it.
+  /// Whether ``activation`` creates ``memberOwner``, a user that does not exist yet. That user's files are written
+  /// afterwards.
   public var makesMemberOwner: Bool
   /// How to stop a watchdog, such as a kubelet's liveness probe, from ending a busy member; nil: there is none.
   public var watchPause: WatchPause?
@@ -98,7 +100,7 @@ public struct ServiceReply: Sendable, Codable, Hashable {
   /// not run, or does not stay up) have a code that begins with `member.`: `quorate status` shows them too.
   public var findings: [Finding]
 
-  /// Makes a reply.
+  /// Creates a reply.
   public init(
     files: [DesiredFile] = [], activation: [HostCommand] = [], needsActivation: Bool = false,
     start: [HostCommand] = [], needsStart: Bool = false, restart: [HostCommand] = [], needsRestart: Bool = false,
@@ -130,16 +132,16 @@ public struct ServiceReply: Sendable, Codable, Hashable {
   }
 }
 
-/// How what watches over a member, and ends it when it does not answer for long (a kubelet, by the manifest's liveness
-/// probe), is held off while the member defragments its database.
+/// How to pause a watchdog that kills an unresponsive member (a kubelet's liveness probe) while the member defragments
+/// its database.
 public struct WatchPause: Sendable, Codable, Hashable {
-  /// Holds it off. The member runs on. If the run ends before ``end``, the host itself brings the watcher back after twenty
-  /// minutes at the latest.
+  /// Pauses it; the member keeps running. If the run ends before ``end``, the host resumes it by itself within twenty
+  /// minutes.
   public var begin: [HostCommand]
-  /// Brings it back. Safe to repeat, and to run if nothing was stopped.
+  /// Resumes it. Idempotent, and safe if nothing was paused.
   public var end: [HostCommand]
 
-  /// Makes a value.
+  /// Creates a value.
   public init(begin: [HostCommand], end: [HostCommand]) {
     self.begin = begin
     self.end = end

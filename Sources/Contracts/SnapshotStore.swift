@@ -1,7 +1,7 @@
 /// Keeps named files: a cluster's snapshots and their records. It knows nothing about their content.
 ///
-/// **Who calls it.** The commands for snapshots and `quorate restore`, on the operator's machine. No host is reached for it,
-/// and no run is under way.
+/// **Who calls it.** The commands for snapshots and `quorate restore`, on the operator's machine. No host is reached
+/// for it, and no run is in progress.
 ///
 /// **How often.** ``list()`` once for a command that looks for snapshots. ``get(_:)`` then once for each record, up to eight at
 /// once; and once for a snapshot that is checked or restored. ``put(_:)`` twice for a new snapshot: the record, then the
@@ -11,8 +11,8 @@
 /// **Values in, values out.** A file's content is bytes, or a descriptor that the caller lends for the length of the call. No
 /// call keeps a reference to what it was given.
 ///
-/// **Names.** A name is one that ``StoredFile/isName(_:)`` takes. Any other is refused before the store is asked, and what has
-/// another name there is not listed. What a name says is the caller's matter.
+/// **Names.** A name must pass ``StoredFile/isName(_:)``. Any other is refused before the store is asked, and files
+/// with other names are not listed. The meaning of a name is up to the caller.
 ///
 /// **Whole or not at all.** A file cannot be seen before all of it is there, and is never replaced: a name that is
 /// taken is ``SnapshotStoreError/Code/exists``. If two runs put the same name at the same moment, a store that cannot
@@ -21,12 +21,12 @@
 /// **Idempotence.** ``delete(_:)`` of a name that does not exist is not an error. The others can be repeated after
 /// any error.
 ///
-/// **Cancellation.** A store gives up promptly, takes back what it has begun as far as it can, and throws
+/// **Cancellation.** A store gives up promptly, rolls back what it has started as far as it can, and throws
 /// ``SnapshotStoreError/Code/cancelled``.
 ///
-/// **Errors, and what is retried.** A store itself repeats what may succeed the next time, for at most a few minutes.
-/// The caller repeats nothing. A refusal ends one call: after ``SnapshotStoreError/Code/locked`` the caller continues
-/// with the next file.
+/// **Errors, and what is retried.** A store retries transient failures itself, for at most a few minutes. The caller
+/// does not retry. A refusal ends one call: after ``SnapshotStoreError/Code/locked`` the caller continues with the next
+/// file.
 ///
 /// **Settings.** Each store has the setting `address`, which says where it is. `--store NAME://…` takes the store NAME with all
 /// of that as its address.
@@ -64,7 +64,7 @@ public protocol SnapshotStore: Sendable {
 }
 
 extension SnapshotStore {
-  /// A store without locks has nothing to tell.
+  /// A store without locks reports none.
   public func lock(of name: String) async throws(SnapshotStoreError) -> String? { nil }
 }
 
@@ -72,7 +72,7 @@ extension SnapshotStore {
 public struct StoredFile: Sendable, Codable, Hashable {
   /// Its name, unique in the store.
   public var name: String
-  /// What people call it, and can give to `quorate restore`: a path, `s3://bucket/prefix/NAME`.
+  /// The address that users see and can pass to `quorate restore`: a path, or `s3://bucket/prefix/NAME`.
   public var address: String
   /// Its size.
   public var bytes: Int64
@@ -111,7 +111,7 @@ public struct PutRequest: Sendable {
   /// What it contains.
   public var content: Content
 
-  /// Makes a request.
+  /// Creates a request.
   public init(name: String, content: Content) {
     self.name = name
     self.content = content
@@ -126,7 +126,7 @@ public struct GetRequest: Sendable {
   /// ``SnapshotStoreError/Code/damaged``.
   public var output: OutputSink
 
-  /// Makes a request.
+  /// Creates a request.
   public init(name: String, output: OutputSink) {
     self.name = name
     self.output = output
@@ -140,7 +140,7 @@ public struct GetReply: Sendable, Hashable {
   /// What it contains, if that was collected.
   public var output: [UInt8]
 
-  /// Makes a reply.
+  /// Creates a reply.
   public init(bytes: Int64, output: [UInt8] = []) {
     self.bytes = bytes
     self.output = output

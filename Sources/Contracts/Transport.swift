@@ -1,27 +1,27 @@
-/// Reaches one host: runs a fixed program there with bytes on its input, and opens byte streams to addresses
-/// that the host can reach. A Transport alone touches a host.
+/// Reaches one host: runs a fixed program there with bytes on its input, and opens byte streams to addresses that the
+/// host can reach. Only a Transport touches a host.
 ///
 /// **Who calls it.** Only Core's runner, on the operator's machine: plugins of other kinds never see a transport. One
 /// connection to each host is opened at the start of a command, kept throughout, and closed at its end.
 ///
-/// **How often.** ``open(_:)`` is called once for each host and command, for all hosts at the same time.
-/// ``run(_:on:)`` is called once for each host by a command that only looks, twice if the lock is held alongside the
-/// survey, and about ten times for founding three members. The lock's command lasts as long as the run, and its input
-/// stays open: a transport may not wait for the end of an input before it passes on what it has read. Up to eight
-/// calls may be running on one connection at the same time, and a transport queues those that its peer would refuse
-/// (sshd's `MaxSessions` is 10 by default). ``stream(to:on:)`` is called only if a host has no program that speaks
-/// TLS, once for each conversation with its member. ``shutdown()`` is called once, after every connection was closed.
+/// **How often.** ``open(_:)`` is called once for each host and command, for all hosts at the same time. ``run(_:on:)``
+/// is called once for each host by a read-only command, twice if the lock is held alongside the survey, and about ten
+/// times for founding three members. The lock's command lasts as long as the run, and its input stays open: a transport
+/// may not wait for the end of an input before it passes on what it has read. Up to eight calls may be running on one
+/// connection at the same time, and a transport queues those that its peer would refuse (sshd's `MaxSessions` is 10 by
+/// default). ``stream(to:on:)`` is called only if a host has no program that speaks TLS, once for each conversation
+/// with its member. ``shutdown()`` is called once, after every connection was closed.
 ///
 /// **Values in, values out.** An open connection is a ``ConnectionHandle``, a byte stream a file descriptor,
 /// so that a connection can live in another process. No call keeps a reference to what it was given.
 ///
-/// **Idempotence.** ``close(_:)`` may be called twice and with a handle that is not open. The others are not
-/// repeated by the caller once a byte may have reached the host; a program that may run twice says so itself.
+/// **Idempotence.** ``close(_:)`` may be called twice and with a handle that is not open. The caller does not retry the
+/// others once a byte may have reached the host; a program that may run twice says so itself.
 ///
-/// **Cancellation.** If the calling task is cancelled, a transport ends its side of the call (closes the channel,
-/// ends the local process) and promptly throws ``TransportError/Code/cancelled``. The program on the host sees the
-/// end of its input, and knows what to do then. This happens if the user asks twice for the end of a run, and to a
-/// survey if another run holds the lock.
+/// **Cancellation.** If the calling task is cancelled, a transport ends its side of the call (closes the channel, ends
+/// the local process) and promptly throws ``TransportError/Code/cancelled``. The program on the host sees the end of
+/// its input, and knows what to do then. This happens if the user interrupts a run twice, and to a survey if another
+/// run holds the lock.
 ///
 /// **Errors, and what is retried.** The caller retries nothing: a host that cannot be reached within
 /// ``OpenRequest/timeoutSeconds`` is reported together with all others, and the user decides.
@@ -64,7 +64,7 @@ public struct ConnectionHandle: Hashable, Sendable, Codable {
   /// The transport's own number for the connection; never reused within a process.
   public let id: UInt64
 
-  /// Makes a handle from a transport's own number.
+  /// Creates a handle from a transport's own number.
   public init(id: UInt64) { self.id = id }
 }
 
@@ -74,11 +74,11 @@ public struct OpenRequest: Sendable, Codable {
   public var name: String
   /// Where the host listens, and which user logs in.
   public var endpoint: HostEndpoint
-  /// How long one attempt may take, in seconds, if the user set it for this run; it takes precedence over the
-  /// transport's own setting. Nil: the transport's own, or 10.
+  /// How long one attempt may take, in seconds, if the user set it for this run; it overrides the transport's own
+  /// setting. Nil: the transport's own, or 10.
   public var timeoutSeconds: Double?
 
-  /// Makes a request.
+  /// Creates a request.
   public init(name: String, endpoint: HostEndpoint, timeoutSeconds: Double? = nil) {
     self.name = name
     self.endpoint = endpoint
@@ -95,7 +95,7 @@ public struct HostEndpoint: Sendable, Codable, Hashable {
   /// The login name; nil: the transport's own default.
   public var user: String?
 
-  /// Makes an endpoint; the port defaults to 22.
+  /// Creates an endpoint; the port defaults to 22.
   public init(host: String, port: UInt16 = 22, user: String? = nil) {
     self.host = host
     self.port = port
@@ -112,7 +112,7 @@ public struct OpenReply: Sendable, Codable {
   /// The login name that was used, nil if there is no login.
   public var user: String?
 
-  /// Makes a reply.
+  /// Creates a reply.
   public init(connection: ConnectionHandle, hostKeyFingerprint: String? = nil, user: String? = nil) {
     self.connection = connection
     self.hostKeyFingerprint = hostKeyFingerprint
@@ -130,12 +130,12 @@ public struct RunRequest: Sendable {
   public var output: OutputSink
   /// The most bytes of standard error that are kept (the first ones).
   public var errorLimit: Int
-  /// The whole call's limit in seconds; nil: none.
+  /// The timeout for the whole call, in seconds; nil: none.
   public var timeoutSeconds: Double?
   /// Whether the transport's `become` setting applies: false runs it as the login user even then.
   public var elevated: Bool
 
-  /// Makes a request that collects at most 64 MiB of output and 64 KiB of errors.
+  /// Creates a request that collects at most 64 MiB of output and 64 KiB of errors.
   public init(
     command: FixedCommand, input: [InputPart] = [], output: OutputSink = .collected(limit: 64 << 20),
     errorLimit: Int = 64 << 10, timeoutSeconds: Double? = nil, elevated: Bool = true
@@ -176,7 +176,7 @@ public struct RunReply: Sendable {
   /// The beginning of its standard error.
   public var errorOutput: [UInt8]
 
-  /// Makes a reply.
+  /// Creates a reply.
   public init(status: ExitStatus, output: [UInt8] = [], errorOutput: [UInt8] = []) {
     self.status = status
     self.output = output

@@ -6,7 +6,7 @@ public struct TransportError: Error, Sendable, Codable, Hashable {
     case unreachable
     /// The host's key is unknown, or not the one that is known. Never retried.
     case hostKeyRejected = "host-key-rejected"
-    /// The host took none of the credentials that were offered.
+    /// The host accepted none of the offered credentials.
     case authenticationFailed = "authentication-failed"
     /// A key, an agent or a passphrase could not be used on this side.
     case credentialUnusable = "credential-unusable"
@@ -20,9 +20,9 @@ public struct TransportError: Error, Sendable, Codable, Hashable {
     case streamTargetUnreachable = "stream-target-unreachable"
     /// The command could not be started.
     case commandNotStarted = "command-not-started"
-    /// The connection was lost while something was under way.
+    /// The connection was lost while something was in progress.
     case connectionLost = "connection-lost"
-    /// The call's own time limit passed.
+    /// The call timed out.
     case timedOut = "timed-out"
     /// More output than the caller's limit.
     case outputTooLarge = "output-too-large"
@@ -43,7 +43,7 @@ public struct TransportError: Error, Sendable, Codable, Hashable {
   /// What the user can do about it; empty when there is nothing to say.
   public var fix: String
 
-  /// Makes an error.
+  /// Creates an error.
   public init(_ code: Code, host: String, why: String, fix: String = "") {
     self.code = code
     self.host = host
@@ -51,6 +51,6 @@ public struct TransportError: Error, Sendable, Codable, Hashable {
     self.fix = fix
   }
 
-  /// Whether trying the same call again may help without anybody doing anything.
+  /// Whether a retry may succeed without any intervention.
   public var isRetryable: Bool { code == .unreachable || code == .connectionLost || code == .timedOut }
 }

@@ -4,7 +4,7 @@ internal import Glibc
 internal import QuorateContracts
 internal import QuorateEtcdAPI
 
-/// A libcurl handle with its one connection cache, and the exchange that is under way. Used on one thread only.
+/// A libcurl handle with its one connection cache, and the exchange that is in progress. Used on one thread only.
 ///
 /// All options of libcurl are set again before each exchange, so that only the connection remains from the one
 /// before. Each client has its own handle, to keep members apart whose addresses look the same from their own hosts

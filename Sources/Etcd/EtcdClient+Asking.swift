@@ -100,7 +100,7 @@ extension EtcdClient {
 
   /// The error for a refusal from etcd itself.
   func refused(_ refusal: EtcdRefusal, _ exchange: Exchange) -> EtcdError {
-    // After a timeout or the loss of the leader, it is not known whether the request was carried out.
+    // After a timeout or the loss of the leader, the request may or may not have been applied.
     let isOpen = !exchange.isRepeatable && (refusal.code == 4 || refusal.code == 14)
     return EtcdError(
       .refused, member: name, call: exchange.call, why: refusal.message, refusal: refusal, mayHaveHappened: isOpen)

@@ -8,8 +8,8 @@ extension EtcdClient: EtcdAccess {
   /// The members, as this member knows them (`/v3/cluster/member/list`).
   ///
   /// - Parameter linearizable: Whether the list must be at least as new as the call. Since 3.5, etcd asks a quorum for
-  ///   that. With older versions, a read that needs a quorum is made first; after it, the member has applied
-  ///   everything that came before.
+  ///   that. With older versions, a linearizable read is made first; after it, the member has applied everything that
+  ///   came before.
   public func memberList(linearizable: Bool = false) async throws(EtcdError) -> EtcdMemberList {
     if linearizable { try await health() }
     let request = EtcdRequest().with(1, "linearizable", linearizable)
@@ -23,8 +23,7 @@ extension EtcdClient: EtcdAccess {
       EtcdCall("endpoint status", "/v3/maintenance/status", "Maintenance/Status", .init(), EtcdResponses.status))
   }
 
-  /// Whether the member serves a read that needs a quorum: a range over the key `health`, which does not have to
-  /// exist.
+  /// Whether the member serves a linearizable read: a range over the key `health`, which does not have to exist.
   public func health() async throws(EtcdError) {
     do {
       _ = try await ask(Self.range(key: Array("health".utf8), call: "endpoint health"), explains: false)
@@ -134,7 +133,7 @@ extension EtcdClient: EtcdAccess {
     } catch { throw await explained(error) }
   }
 
-  /// Sends a change, once only, and waits as long as etcd itself may take.
+  /// Sends a change without retrying, and waits as long as etcd itself may take.
   private func change(
     _ call: String, _ path: String, _ method: String, _ request: EtcdRequest, atLeast seconds: Double = 10
   ) async throws(EtcdError) {

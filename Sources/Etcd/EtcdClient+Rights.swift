@@ -15,7 +15,7 @@ extension EtcdClient {
     }
   }
 
-  /// Which right this client lacks to manage the cluster; nil if none, or if that cannot be found out.
+  /// The permission that this client lacks to manage the cluster; nil if none, or if that is unknown.
   func denial() async -> EtcdDenial? {
     guard let user = credentials.parsedCertificate?.commonName, !user.isEmpty else {
       return EtcdDenial(.name, user: "")
@@ -39,7 +39,7 @@ extension EtcdClient {
 }
 
 extension EtcdRefusal {
-  /// Whether permission was denied. Maintenance calls are refused with code 2 (unknown) and the words of etcd's
+  /// Whether permission was denied. Maintenance calls are refused with code 2 (unknown) and the messages of etcd's
   /// `auth/store.go`, others with those of `rpctypes/error.go`.
   fileprivate var isDenial: Bool {
     ["permission denied", "user not found", "user name not found", "user name is empty"].contains {

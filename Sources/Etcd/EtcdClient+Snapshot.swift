@@ -5,7 +5,7 @@ extension EtcdClient {
   /// (`Maintenance/Snapshot`), and checks it against the checksum that etcd sends at the end. Uses gRPC: the JSON
   /// gateway costs the member several times the processor time.
   ///
-  /// There is no overall time limit, but a member that is silent for 30 seconds is given up. The client can do nothing
+  /// There is no overall timeout, but a member that is silent for 30 seconds counts as lost. The client can do nothing
   /// else meanwhile, so use a separate one. After an error, what was written is not a snapshot: write to a temporary
   /// name.
   ///

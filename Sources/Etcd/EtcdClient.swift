@@ -23,7 +23,7 @@ public final class EtcdClient: Sendable {
 
   /// The member's client endpoint. Its certificate must name this address.
   public let endpoint: NetworkEndpoint
-  /// The time limit of a call in seconds. Calls that take longer by nature have their own.
+  /// The timeout of a call in seconds. Calls that take longer by nature have their own.
   public let timeoutSeconds: Double
 
   let name: String
@@ -35,13 +35,13 @@ public final class EtcdClient: Sendable {
   /// The HTTP status with which the JSON gateway refused to accept any calls; 0 if it did not.
   private let gatewayRefusal = Atomic(0)
 
-  /// Makes a client. It connects at the first call.
+  /// Creates a client. It connects at the first call.
   ///
   /// - Parameters:
   ///   - endpoint: The member's client endpoint.
   ///   - host: The host's name, for messages; nil: they show the endpoint only.
   ///   - credentials: The client's certificate and key, and the CA to trust.
-  ///   - timeoutSeconds: The time limit of a call.
+  ///   - timeoutSeconds: The timeout of a call.
   ///   - stream: Opens a stream to the endpoint when one is needed.
   public init(
     endpoint: NetworkEndpoint, host: String? = nil, credentials: EtcdCredentials, timeoutSeconds: Double = 5,

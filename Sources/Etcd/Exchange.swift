@@ -7,7 +7,7 @@ struct Exchange: Sendable {
     /// A gRPC message by HTTP/2 on the connection kept for gRPC; the answer is collected, or written to a sink as it
     /// arrives.
     case grpc((any BodySink)?)
-    /// No request: a TLS handshake on a separate connection, to get the certificates that the member shows.
+    /// No request: a TLS handshake on a separate connection, to get the certificates that the member presents.
     case handshake(verifying: Bool)
     /// No request: a TLS handshake, then up to a second for the member to refuse the client's certificate.
     case diagnosis
@@ -23,14 +23,14 @@ struct Exchange: Sendable {
   var form: Form
   var path: String
   var body: [UInt8]
-  /// The time limit of the whole exchange. 0: no limit, but it fails after ``silenceLimit`` without a byte.
+  /// The timeout of the whole exchange. 0: no limit, but it fails after ``silenceLimit`` without a byte.
   var timeoutMilliseconds: Int
   /// The most bytes to collect.
   var limit: Int
   /// Whether it is safe to send the request twice.
   var isRepeatable: Bool
 
-  /// Seconds without a byte after which a streamed answer is given up.
+  /// Seconds without a byte after which a streamed response times out.
   static let silenceLimit = 30
 }
 

@@ -29,7 +29,7 @@ final class SnapshotSink: BodySink {
     var writtenBack: Int64 = 0
   }
 
-  /// Makes a sink.
+  /// Creates a sink.
   ///
   /// - Parameters:
   ///   - descriptor: Where the pieces are written. The caller keeps it.

@@ -7,13 +7,13 @@
 /// this way. All other questions are asked on the host, as part of the survey (``EtcdProbe``). Calls that change a
 /// cluster are made for steps of a plan (``EtcdChange``), under the hosts' locks.
 ///
-/// **Order.** Calls to one member are carried out one after the other on one connection. Each has a time limit.
+/// **Order.** Calls to one member are carried out one after the other on one connection. Each has a timeout.
 ///
 /// **Cancellation.** A call whose task is cancelled throws ``EtcdError/Code/cancelled`` promptly. A requested change
 /// may have been made anyway; ``EtcdError/mayHaveHappened`` says so.
 ///
-/// **Errors.** ``EtcdError``. If an idle connection turns out to be lost, the client repeats a read once. It never
-/// repeats a change.
+/// **Errors.** ``EtcdError``. If an idle connection turns out to be lost, the client retries a read once. It never
+/// retries a change.
 public protocol EtcdAccess: Sendable {
   /// The members, as this member knows them.
   ///
@@ -21,7 +21,7 @@ public protocol EtcdAccess: Sendable {
   func memberList(linearizable: Bool) async throws(EtcdError) -> EtcdMemberList
   /// The member's status, as it reports it.
   func status() async throws(EtcdError) -> EtcdMemberStatus
-  /// Whether the member serves a read that needs a quorum, like `etcdctl endpoint health`.
+  /// Whether the member serves a linearizable read, like `etcdctl endpoint health`.
   func health() async throws(EtcdError)
   /// Whether any key begins with a prefix. Needs a quorum.
   func holdsKeys(beginningWith prefix: String) async throws(EtcdError) -> Bool

@@ -111,7 +111,7 @@ public struct EtcdFormatError: Error, Sendable, Codable, Hashable, CustomStringC
   /// What is wrong with them, as a sentence without a full stop.
   public var why: String
 
-  /// Makes an error.
+  /// Creates an error.
   public init(_ what: String, _ why: String) {
     self.what = what
     self.why = why
@@ -121,14 +121,14 @@ public struct EtcdFormatError: Error, Sendable, Codable, Hashable, CustomStringC
   public var description: String { "the answer is not \(what): \(why)" }
 }
 
-/// What etcd refused, in its own words.
+/// A refusal from etcd, with its message.
 public struct EtcdRefusal: Sendable, Codable, Hashable {
   /// The gRPC status code (`google.golang.org/grpc/codes`): 5 not found, 9 failed precondition, 14 unavailable, …
   public var code: Int
   /// etcd's message: `etcdserver: member not found`.
   public var message: String
 
-  /// Makes a value.
+  /// Creates a value.
   public init(code: Int, message: String) {
     self.code = code
     self.message = message
@@ -146,7 +146,7 @@ public struct EtcdRange: Sendable, Codable, Hashable {
     /// The revision of its last change.
     public var modRevision: Int64
 
-    /// Makes a pair.
+    /// Creates a pair.
     public init(key: [UInt8], value: [UInt8], modRevision: Int64) {
       self.key = key
       self.value = value
@@ -161,7 +161,7 @@ public struct EtcdRange: Sendable, Codable, Hashable {
   /// The number of keys in the range, which is more than `pairs` has if there was a limit.
   public var count: Int64
 
-  /// Makes a range.
+  /// Creates a range.
   public init(header: EtcdAnswerHeader, pairs: [Pair], count: Int64) {
     self.header = header
     self.pairs = pairs

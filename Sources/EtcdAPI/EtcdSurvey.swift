@@ -1,4 +1,4 @@
-/// The questions that a survey asks a member on its own host, and how to read the answers.
+/// The requests that a survey sends to a member from its own host, and how to read the responses.
 ///
 /// Health and metrics come from the metrics listener (loopback, plain HTTP), which needs nothing special. Members,
 /// status and alarms come from the client endpoint, which needs a program on the host that speaks TLS. Without one,

@@ -8,7 +8,7 @@ public struct EtcdTransaction: Sendable {
     /// The revision of its last change; 0: the key does not exist (etcd `txn.go`, `applyCompare`).
     public var modRevision: Int64
 
-    /// Makes a condition.
+    /// Creates a condition.
     public init(key: [UInt8], modRevision: Int64) {
       self.key = key
       self.modRevision = modRevision
@@ -33,7 +33,7 @@ public struct EtcdTransaction: Sendable {
   /// What to do otherwise.
   public var otherwise: [Operation]
 
-  /// Makes a transaction.
+  /// Creates a transaction.
   public init(when conditions: [Condition] = [], _ operations: [Operation], otherwise: [Operation] = []) {
     self.conditions = conditions
     self.operations = operations
@@ -58,7 +58,7 @@ public struct EtcdTransactionAnswer: Sendable {
   /// What each operation has read, in order; nil if the key does not exist, and for a write.
   public var pairs: [EtcdRange.Pair?]
 
-  /// Makes an answer.
+  /// Creates an answer.
   public init(header: EtcdAnswerHeader, succeeded: Bool, pairs: [EtcdRange.Pair?]) {
     self.header = header
     self.succeeded = succeeded

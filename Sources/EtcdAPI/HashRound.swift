@@ -13,7 +13,7 @@ extension ClusterObservation {
     var observation = self
     for (index, member) in members.enumerated() {
       guard let client = clients[member.host] else { continue }
-      // A stored hash names the compaction before. This member had to compute one, so the others are spared.
+      // A stored hash names the previous compaction. This member had to compute one, so the others are not asked.
       guard let hash = try? await client.hashKV(revision: revision), hash.compactRevision != revision else {
         return self
       }
@@ -35,7 +35,8 @@ extension ClusterObservation {
 
   /// The same, for an observation that may have just been made.
   ///
-  /// - Parameter isFresh: Whether its revisions will do for the first round. That saves a connection to each member.
+  /// - Parameter isFresh: Whether its revisions can be used for the first round. That saves a connection to each
+  ///   member.
   package func hashed(by clients: [String: any EtcdAccess], isFresh: Bool) async -> ClusterObservation {
     var observation = self
     let known = members.filter { clients[$0.host] != nil }.compactMap(\.status?.revision)

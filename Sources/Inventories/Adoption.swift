@@ -3,7 +3,7 @@ internal import QuorateReading
 
 /// What a configuration that adopts a cluster says besides its hosts.
 public struct Adoption: Sendable {
-  /// The cluster as it is known by its members.
+  /// The cluster as its members know it.
   public var cluster: AdoptedCluster
   /// etcd's version, if it is not the one that belongs to the Kubernetes version.
   public var etcdVersion: Version?
@@ -11,16 +11,16 @@ public struct Adoption: Sendable {
   public var keyAlgorithm: KeyAlgorithm
   /// How the hosts are reached.
   public var transport: PluginChoice
-  /// What runs the members.
+  /// The service manager.
   public var serviceManager: String
-  /// What describes them.
+  /// The manifest writer.
   public var manifestWriter: PluginChoice
   /// Which hosts hold the kube-apiserver's client pair.
   public var apiserverClient: ClusterSpec.ApiserverClient
   /// Whether the CA's key is on the first host.
   public var hasAuthorityKey: Bool
 
-  /// Makes a value.
+  /// Creates an adoption.
   package init(
     cluster: AdoptedCluster, etcdVersion: Version?, keyAlgorithm: KeyAlgorithm, transport: PluginChoice,
     serviceManager: String, manifestWriter: PluginChoice, apiserverClient: ClusterSpec.ApiserverClient,

@@ -8,7 +8,7 @@ internal import QuorateReading
 enum AnsibleAnswer {
   /// The hosts and groups. Their positions are those in Ansible's output.
   case groups(AnsibleGroups)
-  /// Ansible does not accept the inventory: why, in its own words, and what to do about it.
+  /// Ansible rejects the inventory: its message, and the fix.
   case refusal(String, fix: String)
 
   /// What to do about a refusal; nil if it is not one.
@@ -55,8 +55,8 @@ enum AnsibleAnswer {
       : "see what `ansible-inventory -i \(ShellWord.quoted(file)) --list` says"
   }
 
-  /// The complaint of the plugin that reads this form of inventory, without the names before it:
-  /// `[WARNING]:  * Failed to parse /srv/hosts with ini plugin: …`, since 2.19 `… with 'ini' plugin: …`.
+  /// The error from the Ansible plugin that reads this form of inventory, without its prefix: `[WARNING]:  * Failed to
+  /// parse /srv/hosts with ini plugin: …`, since 2.19 `… with 'ini' plugin: …`.
   private static func complaint(of answer: ProgramAnswer, isYAML: Bool) -> String {
     var messages: [String] = []
     for line in answer.complaints {

@@ -20,7 +20,7 @@ struct AnsibleGroups {
   struct Group {
     var position: SourcePosition
     var hosts: [String] = []
-    /// The same, to look one up.
+    /// The same names as a set, for lookups.
     var names: Set<String> = []
     var children: [(name: String, position: SourcePosition)] = []
     var variables: [String: Variable] = [:]
@@ -118,7 +118,7 @@ struct AnsibleGroups {
     }
   }
 
-  /// What decides between groups that are equally deep: the higher one wins.
+  /// The tie-breaker between groups of equal depth: the higher one wins.
   private func priority(of name: String) -> Int {
     groups[name]?.variables["ansible_group_priority"]?.text.flatMap(Int.init) ?? 1
   }

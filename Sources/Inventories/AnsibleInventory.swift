@@ -8,7 +8,7 @@ public enum AnsibleInventory {
   public static let sizeLimit = 64 << 20
   private static let valueLimit = 3_000_000
 
-  /// Reads an inventory: lets Ansible do it if it is installed, and does it here if not.
+  /// Reads an inventory, with Ansible if it is installed and with the built-in parser otherwise.
   ///
   /// - Parameters:
   ///   - file: The file as the user named it.

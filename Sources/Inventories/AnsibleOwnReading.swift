@@ -2,7 +2,7 @@ internal import QuorateContracts
 internal import QuorateReading
 
 extension AnsibleInventory {
-  /// An inventory's file as Quorate itself reads it.
+  /// An inventory file as the built-in parser reads it.
   struct OwnReading {
     private(set) var groups = AnsibleGroups()
     /// Whether it is what `ansible-inventory --list` prints.
@@ -52,8 +52,8 @@ extension AnsibleInventory {
       }
     }
 
-    /// Whether a file is YAML (or JSON): its first line that says anything opens a document, a bracket, or begins
-    /// with a key.
+    /// Whether a file is YAML (or JSON): its first significant line opens a document or a bracket, or begins with a
+    /// key.
     private static func isYAML(_ source: SourceText) -> Bool {
       if [".yml", ".yaml", ".json"].contains(where: source.file.hasSuffix) { return true }
       if [".ini", ".cfg"].contains(where: source.file.hasSuffix) { return false }

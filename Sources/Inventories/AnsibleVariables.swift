@@ -41,7 +41,7 @@ struct AnsibleVariables {
   /// Adds a host to the inventory.
   mutating func read(_ name: String, _ builder: inout InventoryBuilder) {
     guard let entry = groups.hosts[name] else { return }
-    // The innermost group wins over those around it, and the host over all.
+    // An inner group overrides the outer ones, and the host overrides all groups.
     var variables: [String: AnsibleGroups.Variable] = [:]
     for group in around[name] ?? [] { variables.merge(groups.groups[group]?.variables ?? [:]) { $1 } }
     variables.merge(entry.variables) { $1 }

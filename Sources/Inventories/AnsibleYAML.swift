@@ -85,7 +85,7 @@ struct AnsibleYAML {
       let isAddress = IPAddress(value) != nil
       builder.error(
         "ansible.host", at: node.position, "the host \(shown(name)) has \(shown(value)), and not variables",
-        why: "below a host stand its variables, each with its name",
+        why: "a host's value is a mapping of its variables",
         fix: isAddress ? "write `\(name): {ansible_host: \(value)}`" : "write `\(name):`, and its variables below it")
       if isAddress { variables["ansible_host"] = AnsibleGroups.Variable(text: value, position: node.position) }
     }

@@ -26,18 +26,18 @@ public struct Inventory: Sendable {
     public var ports: MemberPorts?
     /// The member's data folder; nil: the default.
     public var dataFolder: String?
-    /// Further SANs of the server certificate.
+    /// Additional SANs of the server certificate.
     public var serverSANs: [String] = []
-    /// Further SANs of the peer certificate.
+    /// Additional SANs of the peer certificate.
     public var peerSANs: [String] = []
-    /// Further arguments for etcd.
+    /// Extra arguments for etcd.
     public var extraArguments: [EtcdArgument] = []
     /// How its member runs, if it is adopted and its files are not where kubeadm puts them.
     public var adopted: AdoptedMember?
     /// Where it is written.
     public var position: SourcePosition
 
-    /// Makes a host.
+    /// Creates a host.
     public init(name: String, address: String, position: SourcePosition) {
       self.name = name
       self.address = address
@@ -47,7 +47,7 @@ public struct Inventory: Sendable {
 
   /// The hosts, in their order.
   public var hosts: [Host] = []
-  /// How commands get root's rights (`sudo`, `none`); nil if the source does not say.
+  /// How commands become root (`sudo`, `none`); nil if the source does not say.
   public var become: String?
   /// The Kubernetes version; nil if the source does not say.
   public var kubernetesVersion: String?
@@ -58,7 +58,7 @@ public struct Inventory: Sendable {
   public var imageRepository: String?
   /// etcd's image tag, if it is not the default for the version.
   public var imageTag: String?
-  /// Further arguments for every member's etcd.
+  /// Extra arguments for every member's etcd.
   public var extraArguments: [EtcdArgument] = []
   /// A CA that was found there: the paths of its certificate and key on this machine.
   public var authority: (certificate: String, key: String)?
@@ -69,7 +69,7 @@ public struct Inventory: Sendable {
   /// Errors, and what was left out, each with its position.
   public var findings: [Finding] = []
 
-  /// Makes an empty inventory.
+  /// Creates an empty inventory.
   public init(source: String) { self.source = source }
 
   /// The same inventory for a configuration that is written elsewhere: paths relative to the inventory's folder
@@ -93,18 +93,18 @@ public struct Inventory: Sendable {
   }
 }
 
-/// The answer of a program that was asked about an inventory.
+/// The result of a program that was run to read an inventory.
 public struct ProgramAnswer: Sendable {
-  /// Whether it ended with 0.
+  /// Whether it exited with 0.
   public var isSuccess: Bool
-  /// What it wrote.
+  /// Its standard output.
   public var output: [UInt8]
   /// Its error message in one line; may be empty.
   public var complaint: String
   /// All lines of its error messages.
   public var complaints: [String] = []
 
-  /// Makes an answer.
+  /// Creates an answer.
   public init(isSuccess: Bool, output: [UInt8], complaint: String = "") {
     self.isSuccess = isSuccess
     self.output = output
@@ -120,8 +120,8 @@ public struct InventorySurroundings: Sendable {
   public var matches: @Sendable (String) -> [String]
   /// The addresses of a name. Blocks until a resolver has answered.
   public var addresses: @Sendable (String) -> [IPAddress]
-  /// Runs a program of this machine to its end: its name and its arguments, which no shell reads. Nil if it is not
-  /// installed. Unless one is set, no program is run.
+  /// Runs a local program to completion, given its name and arguments, without a shell. Nil if it is not installed. By
+  /// default, no program is run.
   public var answer: @Sendable (_ words: [String]) -> ProgramAnswer? = { _ in nil }
   /// The user's home folder, absolute.
   public var homeFolder: String?
@@ -140,7 +140,7 @@ public struct InventorySurroundings: Sendable {
     self.workingFolder = workingFolder
   }
 
-  /// The absolute form of a path, from its text alone.
+  /// Makes a path absolute, lexically.
   func absolute(_ path: String) -> String {
     if path.hasPrefix("~/"), let homeFolder { return PathCheck.normalized(homeFolder + path.dropFirst()) }
     return PathCheck.normalized(path.hasPrefix("/") ? path : workingFolder + "/" + path)

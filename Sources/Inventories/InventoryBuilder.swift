@@ -96,7 +96,7 @@ struct InventoryBuilder {
     inventory.hosts.append(host)
   }
 
-  /// The member's name: the text, or a name made from it: the first label of a DNS name, in small letters, with `-`
+  /// The member's name: the text, or a name made from it: the first label of a DNS name, in lowercase letters, with `-`
   /// for characters that a label cannot have.
   private mutating func memberName(for text: String, at place: SourcePosition) -> String {
     if DNSName.isLabel(text) { return text }

@@ -11,7 +11,7 @@ public enum KubeadmInventory {
     /// Its content.
     public var bytes: [UInt8]
 
-    /// Makes a value.
+    /// Creates a file.
     public init(name: String, bytes: [UInt8]) {
       self.name = name
       self.bytes = bytes
@@ -21,7 +21,7 @@ public enum KubeadmInventory {
   /// Reads the files of all hosts.
   ///
   /// - Parameters:
-  ///   - files: The files, one a host, HOST0's first.
+  ///   - files: The files, one per host, HOST0's first.
   ///   - surroundings: Finds a CA next to a file.
   public static func read(_ files: [File], surroundings: InventorySurroundings) -> Inventory {
     let names = files.map(\.name)
@@ -60,7 +60,17 @@ public enum KubeadmInventory {
             "the CA \(shown(certificate)) is taken over, with the key next to it")
           return
         }
-        if found == [true, false] {
+        // A key often belongs to root. That it cannot be read does not mean that there is no CA.
+        let surroundings = builder.surroundings
+        let unreadable = zip([certificate, key], found).first { path, isRead in
+          !isRead && surroundings.matches(surroundings.absolute(path)).contains(surroundings.absolute(path))
+        }
+        if let (path, _) = unreadable {
+          builder.warning(
+            "kubeadm.ca", at: SourcePosition(file: file, line: 1, column: 1),
+            "the CA \(shown(certificate)) is left out", why: "\(shown(path)) cannot be read",
+            fix: "give your user permission to read it, or leave the CA on the first host, where it is found")
+        } else if found == [true, false] {
           builder.warning(
             "kubeadm.ca", at: SourcePosition(file: file, line: 1, column: 1),
             "the CA \(shown(certificate)) is left out", why: "its key is not next to it",

@@ -18,7 +18,7 @@ struct SSHClientOptions {
   private(set) var isAsked: Bool
   private var known: [String: [String: Option]] = [:]
 
-  /// Makes options of a configuration.
+  /// Creates the options for a configuration.
   ///
   /// - Parameters:
   ///   - file: The configuration as the user named it.
@@ -34,7 +34,7 @@ struct SSHClientOptions {
     isAsked = !path.hasPrefix("/dev/") && !path.hasPrefix("/proc/") && file != "stdin"
   }
 
-  /// The options that are set for a host, by their names in small letters.
+  /// The options that are set for a host, by their names in lowercase letters.
   ///
   /// - Parameter place: The host's position, for options that are not set in this file.
   mutating func options(

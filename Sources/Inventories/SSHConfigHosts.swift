@@ -1,7 +1,7 @@
 internal import QuorateContracts
 internal import QuorateReading
 
-/// Makes hosts of the entries of an SSH client's configuration.
+/// Converts the entries of an SSH client's configuration to hosts.
 struct SSHConfigHosts {
   private(set) var options: SSHClientOptions
   private(set) var builder: InventoryBuilder

@@ -19,7 +19,7 @@ struct SSHConfigReader {
   }
 
   private(set) var blocks: [Block] = []
-  /// The positions of blocks for which it cannot be decided here which hosts they apply to.
+  /// The positions of the blocks whose conditions cannot be evaluated here.
   private(set) var unjudged: [SourcePosition] = []
   private let surroundings: InventorySurroundings
   private var fileCount = 0

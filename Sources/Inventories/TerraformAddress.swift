@@ -45,7 +45,7 @@ struct TerraformAddress {
     IPAddress(String(text.prefix { $0 != "/" })).flatMap { isUsable($0) ? $0 : nil }
   }
 
-  /// Whether other networks do not route it: RFC 1918, RFC 6598, RFC 4193.
+  /// Whether it is a private address: RFC 1918, RFC 6598, RFC 4193.
   var isPrivate: Bool {
     let bytes = address.bytes
     if address.isV6 { return bytes[0] & 0xFE == 0xFC }

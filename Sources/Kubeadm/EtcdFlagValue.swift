@@ -1,22 +1,22 @@
 /// The type of a flag's value, by Go's rules (packages `flag`, `strconv` and `time`).
 package enum EtcdFlagValue: Sendable, Hashable {
   case text, boolean, integer, unsigned, unsigned32, duration
-  /// A length of time above zero.
+  /// A duration above zero.
   case interval
-  /// A length of time, or a number: hours, or revisions.
+  /// A duration, or a number of hours or revisions.
   case retention
-  /// URLs with commas between them; their form is checked elsewhere.
+  /// Comma-separated URLs; their form is checked elsewhere.
   case urls
   /// `*`, or URLs with a port.
   case origins
-  /// `Name=true`, with commas between them.
+  /// Comma-separated `Name=true`.
   case gates
   /// One of these words.
   case word([String])
   /// Anything: etcd accepts the flag and ignores it.
   case ignored
 
-  /// Reads what a row of ``EtcdFlagTable`` says.
+  /// Parses the type in a row of ``EtcdFlagTable``.
   init(_ text: Substring) {
     switch text {
     case "text": self = .text

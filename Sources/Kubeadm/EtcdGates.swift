@@ -1,4 +1,4 @@
-/// The value of `--feature-gates` (since etcd 3.6): `Name=true`, with commas between them.
+/// The value of `--feature-gates` (since etcd 3.6): comma-separated `Name=true`.
 ///
 /// Source: `etcd --help` of 3.6.14 and 3.7.1, which lists the gates and the flag that each one replaces.
 struct EtcdGates: Sendable, Hashable {
@@ -43,6 +43,6 @@ struct EtcdGates: Sendable, Hashable {
 }
 
 extension Substring {
-  /// Without blanks at either end, which etcd ignores.
+  /// Without leading and trailing spaces, which etcd ignores.
   fileprivate var withoutBlanks: String { split(separator: " ").joined(separator: " ") }
 }

@@ -1,5 +1,6 @@
-/// A host's own program `etcd`, which two plugins ask about: `unit-file` describes how it is started, and `systemd-etcd` says
-/// whether the host lacks it. Every plugin gets the answers to all probes, and the survey runs equal commands once.
+/// The `etcd` program on a host, which two plugins ask about: `unit-file` describes how it is started, and
+/// `systemd-etcd` says whether the host lacks it. Every plugin gets the answers to all probes, and the survey runs
+/// equal commands once.
 package enum HostEtcd {
   /// The probe with which `unit-file` asks for the program's path. It does not ask if the configuration names the program.
   package static let pathID = "unit-file.etcd-path"
@@ -19,10 +20,11 @@ package enum HostEtcd {
   /// The probe of `systemd-etcd`.
   package static let probe = Probe.command(id: neededID, question(nil))
 
-  /// Whether the service manager says what its hosts lack, so that Quorate can bring it.
+  /// Whether the service manager reports missing prerequisites, so that Quorate can install them.
   package static func isNeeded(in answers: ProbeAnswers) -> Bool { answers.byKey[neededID] != nil }
 
-  /// The host's need for the program; nil: the configuration names one that does not answer, which only the user can put there.
+  /// The host's need for the program; nil if the configuration names a program that does not run, which only the user
+  /// can install.
   ///
   /// - Parameters:
   ///   - member: The member that is to run it.

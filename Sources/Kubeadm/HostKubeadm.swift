@@ -11,7 +11,7 @@ public enum HostKubeadm {
     answers.version(of: .kubeadm, id)
   }
 
-  /// Whether it was asked and did not answer in time.
+  /// Whether the probe timed out.
   public static func isSilent(in answers: ProbeAnswers) -> Bool { answers.ranOutOfTime(id) }
 
   /// The findings for a host whose kubeadm has another version than the configuration.

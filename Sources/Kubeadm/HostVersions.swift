@@ -8,10 +8,10 @@ package struct HostVersions: Sendable, Hashable {
   /// Why there is no version, or what is worth knowing.
   package let findings: [Finding]
 
-  /// Judges what the hosts said.
+  /// Evaluates the hosts' answers.
   ///
-  /// - Parameter said: Each host that was asked, in the configuration's order, with the version of its kubeadm; nil:
-  ///   it has none, or none that says its version.
+  /// - Parameter said: Each host that was asked, in the configuration's order, with the version of its kubeadm; nil: it
+  ///   has none, or it reports no version.
   package init(_ said: [(host: String, version: Version?)]) {
     let known = said.compactMap { entry in entry.version.map { (host: entry.host, version: $0) } }
     guard let first = known.first?.version else {

@@ -84,7 +84,7 @@ public struct KubeadmConfiguration: Sendable, Hashable {
     return lines.joined(separator: "\n") + "\n"
   }
 
-  /// A time as Go writes it: `720h`.
+  /// A duration as Go formats it: `720h`.
   private static func duration(_ seconds: Int64) -> String {
     seconds.isMultiple(of: 3600) ? "\(seconds / 3600)h" : "\(seconds)s"
   }

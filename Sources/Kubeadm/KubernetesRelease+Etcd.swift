@@ -9,7 +9,7 @@ extension KubernetesRelease {
     return known?.etcd ?? Version(3, 7, 1)
   }
 
-  /// From which release on kubeadm deploys which etcd, in the releases' order.
+  /// The first release whose kubeadm deploys each etcd version, in release order.
   ///
   /// Sources: what `kubeadm config images list` of each release says, as minikube keeps it
   /// (`pkg/minikube/constants/constants_kubeadm_images.go`, up to 1.32); after that, `SupportedEtcdVersion` in

@@ -1,8 +1,8 @@
-/// How long a kubelet lets a member be silent before it kills it, according to the member's manifest.
+/// How long a member may be unresponsive before the kubelet kills it, according to its manifest.
 public struct LivenessProbe: Sendable, Hashable {
   /// The path that it requests; empty if it runs a command.
   public var path = ""
-  /// The number of failures in a row that ends the member.
+  /// The number of consecutive failures after which the member is killed.
   public var failures = 3
   /// Seconds between two probes.
   public var period = 10
@@ -18,7 +18,7 @@ public struct LivenessProbe: Sendable, Hashable {
     timeout = number("timeoutSeconds") ?? timeout
   }
 
-  /// The shortest silence, in seconds, after which a member can be killed.
+  /// The shortest outage, in seconds, after which a member can be killed.
   public var patience: Int {
     // A manifest may contain any number.
     let (seconds, overflows) = failures.multipliedReportingOverflow(by: max(period, timeout))

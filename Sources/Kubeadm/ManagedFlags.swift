@@ -70,7 +70,7 @@ public enum ManagedFlags {
     return IPAddress(host)?.isV6 == false || DNSName.isSubdomain(host)
   }
 
-  /// Whether a flag's name can be one: letters, digits and `-`, not beginning with `-`.
+  /// Whether a text is a valid flag name: letters, digits and `-`, not beginning with `-`.
   public static func isName(_ text: String) -> Bool {
     !text.isEmpty && text.utf8.count <= 128 && text.utf8.first != UInt8(ascii: "-")
       && text.utf8.allSatisfy { byte in

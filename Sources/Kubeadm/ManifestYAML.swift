@@ -24,7 +24,7 @@ package enum ManifestYAML: Equatable {
   /// The elements of a list; empty for anything else.
   package var elements: [ManifestYAML] { if case .list(let elements) = self { elements } else { [] } }
 
-  /// Goes through the lines that are neither empty nor comments.
+  /// Iterates over the lines that are neither empty nor comments.
   private struct Reader {
     /// How deeply values may be nested. Anything deeper is read as text.
     private static let deepest = 32

@@ -28,7 +28,7 @@ public struct MemberManifest: Sendable, Hashable {
     }
   }
 
-  /// Makes a value from a unit.
+  /// Creates the manifest of a unit.
   public init(_ unit: MemberUnit) { self.init(program: unit.binary, arguments: unit.arguments) }
 
   private init(

@@ -1,2 +1,2 @@
-// The declarations here use the contracts' values: `import QuorateKubeadm` brings them too.
+// These declarations use the contracts' types, so `import QuorateKubeadm` re-exports them.
 @_exported public import QuorateContracts

@@ -25,7 +25,7 @@ struct CertificateTemplate {
   /// none.
   var hasBasicConstraints = true
 
-  /// A serial number as kubeadm draws it: uniform in [1, 2^63 - 1), from the kernel's random numbers.
+  /// A serial number as kubeadm generates it: uniform in [1, 2^63 - 1), from the kernel's random numbers.
   static func randomSerial() -> Int64 { Int64.random(in: 1..<Int64.max) }
 
   /// Creates and signs a certificate.

@@ -25,7 +25,7 @@ enum OpenSSLLibrary {
     return PluginError(plugin: name, why: why, fix: fix)
   }
 
-  /// An error with our own words. Empties OpenSSL's error queue.
+  /// An error with our own message. Empties OpenSSL's error queue.
   static func refusal(_ why: String, fix: String = "") -> PluginError {
     ERR_clear_error()
     return PluginError(plugin: name, why: why, fix: fix)

@@ -10,10 +10,10 @@ public struct OpenSSLToolkit: CertificateToolkit {
   private let clock: @Sendable () -> Instant
   private let known = CertificateCache()
 
-  /// Makes a toolkit that uses the system clock.
+  /// Creates a toolkit that uses the system clock.
   public init() { self.init(clock: { Instant(secondsSinceEpoch: Int64(time(nil))) }) }
 
-  /// Makes a toolkit.
+  /// Creates a toolkit.
   ///
   /// - Parameter clock: The current time, for ``verify(chain:against:authority:)``.
   public init(clock: @escaping @Sendable () -> Instant) {

@@ -8,7 +8,7 @@ final class PrivateKey {
 
   private init(owning pointer: OpaquePointer) { self.pointer = pointer }
 
-  /// A key that others refer to as well.
+  /// Takes a new reference to a shared key.
   convenience init(referringTo pointer: OpaquePointer) {
     EVP_PKEY_up_ref(pointer)
     self.init(owning: pointer)
@@ -19,7 +19,7 @@ final class PrivateKey {
   /// The most bytes read for a key: ten times what 16384-bit RSA needs.
   private static let limit = 128 << 10
 
-  /// Makes a key.
+  /// Creates a key.
   init(_ algorithm: KeyAlgorithm) throws(PluginError) {
     let made: OpaquePointer? =
       switch algorithm {
@@ -116,7 +116,7 @@ final class PrivateKey {
   func checkSigning() throws(PluginError) {
     switch signs {
     case true?: ERR_clear_error()
-    case false?: throw OpenSSLLibrary.refusal("what the CA's key signs is not taken by its public key")
+    case false?: throw OpenSSLLibrary.refusal("a signature by the CA's key does not verify with its public key")
     case nil: throw OpenSSLLibrary.failure("the CA's key does not sign")
     }
   }

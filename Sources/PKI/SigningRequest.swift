@@ -13,7 +13,7 @@ final class SigningRequest {
   /// The largest request that is read, in bytes.
   static let limit = 64 << 10
 
-  /// Makes a request for a profile and signs it with its key. The subject is the organization, then the common name;
+  /// Creates a request for a profile and signs it with its key. The subject is the organization, then the common name;
   /// the names, key usage and extended key usage are requested as extensions.
   init(for profile: CertificateProfile, key: PrivateKey) throws(PluginError) {
     let request = try OpenSSLLibrary.allocated(X509_REQ_new())

@@ -19,7 +19,7 @@ package final class BlockingConnections<Connection: Sendable>: Sendable {
 
   private let state = Mutex(State())
 
-  /// Makes an empty table.
+  /// Creates an empty table.
   package init() {}
 
   /// Adds a connection.
@@ -100,7 +100,7 @@ package final class BlockingConnections<Connection: Sendable>: Sendable {
 }
 
 extension CallStop {
-  /// Runs a blocking body on its own thread. The signal is raised when the task is cancelled.
+  /// Runs a blocking body on its own thread, and raises the signal if the task is cancelled.
   package func call<Value: Sendable>(
     host: String, _ body: @escaping @Sendable () -> Result<Value, TransportError>
   ) async -> Result<Value, TransportError> {

@@ -10,7 +10,7 @@ package final class CallStop: Sendable {
   private let writeEnd: Int32
   private let error = Mutex<TransportError?>(nil)
 
-  /// Makes a signal; nil if no descriptors are left.
+  /// Creates a signal; nil if no descriptors are left.
   package init?() {
     var ends: [Int32] = [-1, -1]
     guard pipe2(&ends, O_CLOEXEC | O_NONBLOCK) == 0 else { return nil }

@@ -74,8 +74,8 @@ package struct ChildProcess: Sendable {
   /// - Returns: How it ended.
   package func reap() -> ExitStatus { process.reap().exitStatus }
 
-  /// Ends a process that is no longer needed: politely first, by force after a second. A process that runs as another
-  /// user (through sudo) cannot be killed. It sees the end of its input, and is waited for in the background.
+  /// Terminates a process that is no longer needed: SIGTERM first, SIGKILL after a second. A process that runs as
+  /// another user (through sudo) cannot be killed. It sees the end of its input, and is reaped in the background.
   package func end() {
     signal(SIGTERM)
     for wait in [1, 2, 4, 8, 16, 32, 64, 128, 256, 512] as [Int32] {

@@ -33,7 +33,7 @@ package final class CommandProcess {
   private let sudoTrial: PasswordTrial?
   /// Whether this command finds out for the others whether sudo needs a password.
   private var triesSudo = false
-  /// When the command must have begun.
+  /// The deadline for the command to start.
   private var startLimit: UInt64 = 0
   private let host: String
   private let user: String
@@ -50,11 +50,11 @@ package final class CommandProcess {
   private let words: [String]
   private let buffer = UnsafeMutableRawBufferPointer.allocate(byteCount: 128 << 10, alignment: 16)
 
-  /// Makes a command without starting it.
+  /// Creates a command without starting it.
   ///
   /// - Parameters:
   ///   - words: The program that runs the form's command line, here or on the host, and its arguments.
-  ///   - form: The rights that the command runs with.
+  ///   - form: The privileges that the command runs with.
   ///   - request: The command.
   ///   - password: The password for sudo, if it is known.
   ///   - trial: What other commands on the host have learned about the password.

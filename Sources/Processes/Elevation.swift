@@ -1,11 +1,11 @@
 package import QuorateContracts
 import Synchronization
 
-/// The rights that a transport's or connection's commands run with, and what is known about sudo there.
+/// The privileges that commands run with on a connection, and what is known about sudo there.
 package final class Elevation: Sendable {
   /// How a command is to be tried.
   package struct Attempt: Sendable {
-    /// The rights.
+    /// The privileges.
     package var form: ElevationForm
     /// The password for sudo, if the form may need one.
     package var password: SecretBytes?
@@ -33,7 +33,7 @@ package final class Elevation: Sendable {
   /// What the commands know together about sudo's password.
   package let trial = PasswordTrial()
 
-  /// Makes a value.
+  /// Creates a value.
   ///
   /// - Parameters:
   ///   - becomesRoot: Whether elevated commands run through sudo.
@@ -76,7 +76,7 @@ package final class Elevation: Sendable {
     case .countsLogins: return Attempt(form: .sudo, sudoTrial: sudoTrial)
     case .asks: break
     }
-    // A password that was refused once is not tried again: hosts lock accounts.
+    // A password that was refused once is not retried: hosts lock accounts.
     if trial.isWrong { throw trial.refusal(on: host) ?? .becomePasswordWrong(host: host, user: user) }
     guard let password = await password(of: user) else { throw .becomePasswordMissing(host: host, user: user) }
     return Attempt(form: .sudoWithPassword, password: password)

@@ -18,7 +18,7 @@ package final class PasswordTrial: Sendable {
 
   private let state = Mutex(State.untried)
 
-  /// Makes a value for a password that has not been tried yet.
+  /// Creates a value for a password that has not been tried yet.
   package init() {}
 
   /// Whether sudo refused the password.

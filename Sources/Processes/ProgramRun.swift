@@ -8,9 +8,9 @@ package struct ProgramRun: Sendable {
   package enum Ending: Sendable, Hashable {
     /// By itself.
     case ended(ExitStatus)
-    /// It was stopped because its time was up.
+    /// It timed out.
     case timedOut
-    /// It was stopped because no one waits for it any longer.
+    /// It was cancelled.
     case stopped
   }
 
@@ -64,7 +64,7 @@ package struct ProgramRun: Sendable {
         process.end()
         return
       }
-      // If a process has closed its outputs, or left them to another one, `poll` does not notice its end.
+      // If a process has closed its outputs, or passed them to a child, `poll` does not notice when it exits.
       poll(&entries, nfds_t(entries.count), entries[0].fd < 0 ? pause : 100)
       if entries[0].fd < 0 { pause = min(pause * 2, 100) }
     }
@@ -73,7 +73,7 @@ package struct ProgramRun: Sendable {
   private mutating func keep(_ bytes: ArraySlice<UInt8>, _ index: Int, _ limit: Int) {
     func add(to kept: inout [UInt8]) {
       kept += bytes
-      // Shortened now and then, not each time.
+      // Trimmed now and then, not on every read.
       if kept.count > 2 * limit { kept.removeFirst(kept.count - limit) }
     }
     if index == 0 { add(to: &output) } else { add(to: &errorOutput) }

@@ -68,7 +68,7 @@ package struct ProgramStart: Sendable {
     self.hasLastingParent = hasLastingParent
   }
 
-  /// Starts the program. Blocks for some milliseconds.
+  /// Starts the program. Blocks for a few milliseconds.
   package func start() -> Result<StartedProcess, Failure> {
     var actions = posix_spawn_file_actions_t()
     posix_spawn_file_actions_init(&actions)

@@ -3,13 +3,13 @@ public import QuorateContracts
 
 /// Reads a configuration file.
 public enum ConfigurationFile {
-  /// The name that is looked for when the user gives none.
+  /// The file name used when the user gives none.
   public static let defaultName = "cluster.yaml"
 
   /// The name that stands for standard input.
   public static let standardInput = "-"
 
-  /// What came by standard input. A pipe gives it once, and several parts of a command may ask for it.
+  /// The content of standard input. A pipe can be read only once, and several parts of a command may need it.
   private static let input = read("/dev/stdin", from: "/", limit: nil)
 
   /// Why a file could not be read.
@@ -18,7 +18,7 @@ public enum ConfigurationFile {
     public var finding: Finding
   }
 
-  /// Reads a file. Blocks while standard input or a process substitution has no end yet; a named pipe is refused.
+  /// Reads a file. Blocks while standard input or a process substitution has not ended; a named pipe is refused.
   ///
   /// - Parameters:
   ///   - path: The file, as the user named it; `-`: standard input.

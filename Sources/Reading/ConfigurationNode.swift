@@ -67,7 +67,7 @@ package struct ConfigurationNode: Sendable {
   /// The text, if it is text and not null.
   package var text: String? { if case .text(let text, _) = content, !isNull { text } else { nil } }
 
-  /// The same value, and all in it, as part of an environment.
+  /// The same value and its children, marked as part of an environment.
   package func within(environment: String) -> ConfigurationNode {
     var node = self
     node.environment = environment

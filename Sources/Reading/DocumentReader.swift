@@ -18,16 +18,16 @@ package struct DocumentReader {
   package var findings = FindingCollector()
   /// Whether to ignore tags, as in files of other programs.
   package var ignoresTags = false
-  /// Whether `<<` takes over the keys of another mapping (YAML 1.1), as in files of other programs.
+  /// Whether `<<` merges the keys of another mapping (YAML 1.1), as in other programs' files.
   package var followsMergeKeys = false
   /// The most values that are read.
   package var limit = nodeLimit
-  /// The only keys that the outermost mapping can have; empty: any. They help to explain a fault in the indentation.
+  /// The only keys that the top-level mapping can have; empty: any. They help to explain an indentation error.
   package var outermostKeys: Set<String> = []
-  /// What to do about a file with nothing in it.
+  /// The fix to suggest for an empty file.
   package var fixOfEmpty = "`quorate init` writes one"
 
-  /// What stands in for `*`.
+  /// The placeholder for `*`.
   private var star: Unicode.Scalar = "*"
   private var anchors: [String: (node: ConfigurationNode, textBytes: Int)] = [:]
   private var nodeCount = 0
@@ -66,7 +66,7 @@ package struct DocumentReader {
     do {
       return try convert(YAMLDocuments(bytes), several: several)
     } catch {
-      // What else stopped the conversion is among the findings.
+      // Any other cause is already among the findings.
       if let fault = error as? YAMLFault {
         findings.add(SyntaxFinding(source: source, outermostKeys: outermostKeys).finding(for: fault))
       }
@@ -187,7 +187,7 @@ package struct DocumentReader {
       places[name] = position
       entries.append(ConfigurationNode.Entry(key: name, keyPosition: position, value: converted))
     }
-    // The mapping's own keys win over merged ones, and earlier merged mappings over later ones.
+    // The mapping's own keys override merged ones, and earlier merged mappings override later ones.
     for node in merged {
       let others = if case .list(let elements) = node.content { elements } else { [node] }
       for entry in others.flatMap({ $0.entries ?? [] }) where places[entry.key] == nil {

@@ -30,8 +30,8 @@ package struct FindingCollector: Sendable {
     if leftOut != .error { leftOut = severity }
   }
 
-  /// Adds the findings of another reading of the same text. A finding is left out if the same fault is already
-  /// reported at the same place, even with another path.
+  /// Adds the findings of another pass over the same text. A finding is dropped if the same error is already reported
+  /// at the same position, even with another path.
   package mutating func merge(_ other: FindingCollector) {
     let known = Set(findings.map(Place.init))
     for finding in other.findings where !known.contains(Place(finding)) { add(finding) }
@@ -60,7 +60,7 @@ package struct FindingCollector: Sendable {
     add(Finding(.warning, code: "config." + code, position: position, what: what, why: why, fix: fix))
   }
 
-  /// The findings in the order of the text; those without a place come first.
+  /// The findings in text order; those without a position come first.
   package var ordered: [Finding] {
     let numbered = findings.enumerated().sorted { left, right in
       let (a, b) = (left.element.position, right.element.position)

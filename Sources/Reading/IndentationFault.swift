@@ -9,7 +9,7 @@ struct IndentationFault {
   private var faulty: (line: Int, indent: Int)
   /// The line that it should be aligned with.
   private var fitting: (line: Int, indent: Int)
-  /// Whether that line begins a list entry. Further keys of the entry are aligned with the first key, not the dash.
+  /// Whether that line begins a list entry. Other keys of the entry are aligned with the first key, not the dash.
   private var isInEntry = false
 
   /// Finds the two lines.

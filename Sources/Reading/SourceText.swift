@@ -1,6 +1,6 @@
 internal import QuorateContracts
 
-/// A configuration's text, checked to be text that an editor and a YAML reader see alike.
+/// A configuration's text, checked so that an editor and a YAML parser see the same characters.
 package struct SourceText: Sendable {
   /// The file as the user named it.
   package let file: String

@@ -1,6 +1,6 @@
 internal import QuorateContracts
 
-/// Says in a sentence what libyaml found wrong. libyaml's own words are used if no better ones are known.
+/// Explains a libyaml error in a sentence. libyaml's own message is the fallback.
 struct SyntaxFinding {
   let source: SourceText
   /// The only keys that may begin without spaces; empty: any may.

@@ -1,4 +1,4 @@
-/// Files as editors and shells save them, as UTF-8.
+/// Converts files to UTF-8 from the encodings that editors and shells use.
 package enum TextEncoding {
   /// A file's bytes as UTF-8 without a byte order mark, and where they were not UTF-8 before.
   package struct Text {
@@ -55,7 +55,7 @@ package enum TextEncoding {
     return text
   }
 
-  /// How many bytes the character has that begins at an index; nil: none does.
+  /// The byte length of the character at an index; nil if no valid character begins there.
   private static func length(ofCharacterAt index: Int, in bytes: [UInt8]) -> Int? {
     let length: Int
     switch bytes[index] {

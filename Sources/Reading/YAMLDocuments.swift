@@ -12,7 +12,7 @@ struct YAMLNode {
 
   var content: Content
   var place: YAMLPlace
-  /// The tag, written out; empty if there is none. A text in quotes has the tag of texts.
+  /// The expanded tag; empty if there is none. A quoted scalar has the string tag.
   var tag: String
   var anchor: String?
 }
@@ -30,11 +30,11 @@ struct YAMLPlace {
 
 /// Why a text is not read.
 enum YAMLFault: Error {
-  /// It breaks YAML's rules: what libyaml says, and where the part begins that it was reading.
+  /// A syntax error: libyaml's message, and the start of the construct that it was parsing.
   case syntax(problem: String, place: YAMLPlace, context: String, opening: YAMLPlace?)
-  /// It has a character that no YAML may have.
+  /// It has a character that YAML forbids.
   case character(problem: String)
-  /// A list or mapping lies deeper than ``DocumentReader/depthLimit``.
+  /// A list or mapping is nested deeper than ``DocumentReader/depthLimit``.
   case tooDeep(YAMLPlace)
   case noMemory
 }
@@ -46,7 +46,7 @@ final class YAMLDocuments {
   private let text: UnsafeMutableBufferPointer<UInt8>
   private let isReady: Bool
 
-  /// Takes a text in UTF-8.
+  /// Creates a parser for UTF-8 text.
   init(_ bytes: [UInt8]) {
     text = .allocate(capacity: bytes.count)
     _ = text.initialize(from: bytes)
@@ -82,7 +82,7 @@ final class YAMLDocuments {
 
   private enum Event {
     case documentStart
-    /// A value; of a list or a mapping, only its beginning.
+    /// A scalar, or the start of a list or a mapping.
     case node(YAMLNode)
     /// The end of a list or a mapping.
     case close
@@ -90,7 +90,7 @@ final class YAMLDocuments {
     case other
   }
 
-  /// Reads what is in a list or a mapping.
+  /// Reads the children of a list or a mapping.
   private func complete(_ node: YAMLNode, depth: Int) throws(YAMLFault) -> YAMLNode {
     var node = node
     switch node.content {
@@ -120,7 +120,7 @@ final class YAMLDocuments {
     defer { yaml_event_delete(&event) }
     let place = YAMLPlace(event.start_mark)
     switch event.type {
-    // After the end, libyaml answers with no event.
+    // After the end of the stream, libyaml returns no event.
     case YAML_NO_EVENT, YAML_STREAM_END_EVENT: return .end
     case YAML_DOCUMENT_START_EVENT: return .documentStart
     case YAML_SEQUENCE_END_EVENT, YAML_MAPPING_END_EVENT: return .close
@@ -144,7 +144,7 @@ final class YAMLDocuments {
     }
   }
 
-  /// What libyaml says after it refused a text.
+  /// libyaml's error after a failed parse.
   private var fault: YAMLFault {
     let state = parser.pointee
     let problem = state.problem.map { String(cString: $0) } ?? ""

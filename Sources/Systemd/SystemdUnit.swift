@@ -53,7 +53,7 @@ package struct SystemdUnit: Sendable, Hashable {
     execStart.firstRange(of: "path=").map { String(execStart[$0.upperBound...].prefix { $0 != " " && $0 != ";" }) }
   }
 
-  /// Whether one of its processes is running, or systemd is about to start it again.
+  /// Whether one of its processes is running, or systemd is about to restart it.
   package var isUp: Bool { ["active", "activating", "reloading"].contains(activeState) }
 
   /// Whether it will be started at the next boot.

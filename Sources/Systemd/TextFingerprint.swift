@@ -1,7 +1,6 @@
 internal import QuorateContracts
 
-/// Tells Quorate's own texts apart, and is not fit for anything else. A process uses it to say which files it was
-/// started with.
+/// A non-cryptographic hash of Quorate's own texts. A process uses it to report which files it was started with.
 package enum TextFingerprint {
   /// FNV-1a of 64 bits, 16 hexadecimal digits.
   package static func of(_ text: String) -> String {

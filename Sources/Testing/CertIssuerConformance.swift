@@ -15,7 +15,7 @@ public struct CertIssuerConformance {
   private let sign: (([IssueRequest]) async throws -> Void)?
   private var requestCount = 40
 
-  /// Makes a suite for an issuer whose clients' certificates have no organization.
+  /// Creates a suite for an issuer whose clients' certificates have no organization.
   ///
   /// - Parameters:
   ///   - issuer: The issuer.
@@ -30,7 +30,7 @@ public struct CertIssuerConformance {
     self.init(issuer, toolkit: toolkit, now: now, existing: existing, clientOrganization: nil, signing: sign)
   }
 
-  /// Makes a suite.
+  /// Creates a suite.
   ///
   /// - Parameters:
   ///   - issuer: The issuer.

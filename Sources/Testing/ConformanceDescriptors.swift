@@ -2,7 +2,7 @@ internal import QuorateContracts
 internal import Glibc
 internal import Synchronization
 
-/// Keeps the files and pipes open that a check passes to a transport by number. Without it, an optimized build would
+/// Keeps open the files and pipes whose descriptors a check passes to a transport. Without it, an optimized build would
 /// release an object after its last use, in the middle of a check.
 final class ConformanceKeeper: Sendable {
   private let kept = Mutex<[any Sendable]>([])
@@ -108,7 +108,7 @@ final class ConformancePipe: Sendable {
     try expect(file >= 0, "no temporary file")
     unlink(template)
     _ = fcntl(file, F_SETFD, FD_CLOEXEC)
-    _ = bytes.withUnsafeBytes { Glibc.write(file, $0.baseAddress, $0.count) }
+    _ = bytes.withUnsafeBytes { FileDescriptors.write(all: $0, to: file) }
     lseek(file, 0, SEEK_SET)
     return file
   }

@@ -2,7 +2,7 @@ public import QuorateContracts
 internal import Glibc
 internal import Synchronization
 
-/// Runs a program on this machine and waits for its end. For tests that compare with a real kubeadm, etcd or shell.
+/// Runs a local program and waits for it to exit. For tests that compare with a real kubeadm, etcd or shell.
 ///
 /// Output goes to unlinked files, so the program never blocks on it, however much it writes. Child processes that it
 /// leaves behind do not delay the caller.
@@ -16,7 +16,7 @@ public enum LocalProgram {
     /// Its standard error.
     public var errorOutput: [UInt8]
 
-    /// Makes a result.
+    /// Creates a result.
     public init(status: Int32, output: [UInt8] = [], errorOutput: [UInt8] = []) {
       self.status = status
       self.output = output
@@ -65,11 +65,9 @@ private final class Job: Sendable {
   }
 
   private func run() -> LocalProgram.Result {
-    let files = (0..<3).map { _ in unlinkedFile() }
-    defer { for file in files where file >= 0 { close(file) } }
-    guard files.allSatisfy({ $0 >= 0 }) else { return LocalProgram.Result(status: 127, output: [], errorOutput: []) }
-    write(input, to: files[0])
-    lseek(files[0], 0, SEEK_SET)
+    let files = [input, [], []].compactMap { try? ConformancePipe.unlinkedFile($0) }
+    defer { for file in files { close(file) } }
+    guard files.count == 3 else { return LocalProgram.Result(status: 127) }
     var actions = posix_spawn_file_actions_t()
     posix_spawn_file_actions_init(&actions)
     defer { posix_spawn_file_actions_destroy(&actions) }
@@ -101,33 +99,5 @@ private final class Job: Sendable {
       status: signal == 0 ? (status >> 8) & 0xFF : 128 + signal, output: read(files[1]), errorOutput: read(files[2]))
   }
 
-  private func unlinkedFile() -> Int32 {
-    var template = Array("/tmp/quorate-XXXXXX".utf8CString)
-    let file = mkstemp(&template)
-    if file >= 0 {
-      unlink(template)
-      _ = fcntl(file, F_SETFD, FD_CLOEXEC)
-    }
-    return file
-  }
-
-  private func write(_ bytes: [UInt8], to file: Int32) {
-    var offset = 0
-    while offset < bytes.count {
-      let count = bytes[offset...].withUnsafeBytes { Glibc.write(file, $0.baseAddress, $0.count) }
-      guard count > 0 else { return }
-      offset += count
-    }
-  }
-
-  private func read(_ file: Int32) -> [UInt8] {
-    lseek(file, 0, SEEK_SET)
-    var bytes: [UInt8] = []
-    var buffer = [UInt8](repeating: 0, count: 65_536)
-    while true {
-      let count = Glibc.read(file, &buffer, buffer.count)
-      guard count > 0 else { return bytes }
-      bytes += buffer[..<count]
-    }
-  }
+  private func read(_ file: Int32) -> [UInt8] { FileDescriptors.read(Int(lseek(file, 0, SEEK_END)), from: file) ?? [] }
 }

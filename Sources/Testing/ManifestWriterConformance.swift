@@ -11,12 +11,12 @@ public struct ManifestWriterConformance: Sendable {
   private let answers: @Sendable (MemberContext) -> ProbeAnswers
   private let nonsense: Int
 
-  /// Makes a suite.
+  /// Creates a suite.
   ///
   /// - Parameters:
   ///   - writer: The writer.
-  ///   - nonsense: How many nonsense answers to try for each member. For a plugin loaded from outside, a call takes
-  ///     milliseconds; 20 are enough there.
+  ///   - nonsense: How many nonsense answers to try for each member. For an external plugin, a call takes milliseconds;
+  ///     20 are enough there.
   ///   - answers: The answers of a host for which the writer can describe the member.
   public init(
     _ writer: any ManifestWriter, nonsense: Int = 200,
@@ -67,7 +67,7 @@ public struct ManifestWriterConformance: Sendable {
     return found
   }
 
-  /// What must be true for a host that is in order.
+  /// What must be true for a healthy host.
   private func checkUsable(_ reply: ManifestReply, _ member: MemberContext) async throws -> [String] {
     var found = try await check(reply, member, answers(member))
     for finding in reply.findings where finding.severity == .error { found.append("refuses: \(finding.what)") }

@@ -78,7 +78,7 @@ enum PluginConformance {
     for argument in command.arguments where argument.utf8.contains(10) || argument.utf8.contains(0) {
       found.append("an argument has a line break or NUL: \(command.summary)")
     }
-    if command.timeoutSeconds <= 0 { found.append("a command has no time: \(command.summary)") }
+    if command.timeoutSeconds <= 0 { found.append("a command has no timeout: \(command.summary)") }
     if command.summary.isEmpty || command.summary.contains(where: \.isNewline) {
       found.append("a command does not say what it does in one line: \(command.arguments)")
     }

@@ -1,4 +1,4 @@
-/// Random numbers that are the same in every run (SplitMix64), so that what fails with them can be repeated.
+/// Pseudorandom numbers that are the same in every run (SplitMix64), so that failures can be reproduced.
 package struct RepeatableNumbers: RandomNumberGenerator, Sendable {
   private var state: UInt64
 
@@ -13,6 +13,6 @@ package struct RepeatableNumbers: RandomNumberGenerator, Sendable {
     return mixed ^ (mixed >> 31)
   }
 
-  /// A number from 0 on.
+  /// A number in `0..<bound`.
   package mutating func next(below bound: Int) -> Int { Int(next() % UInt64(bound)) }
 }

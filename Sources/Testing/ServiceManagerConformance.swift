@@ -7,12 +7,12 @@ public struct ServiceManagerConformance: Sendable {
   private let answers: @Sendable (MemberContext) -> ProbeAnswers
   private let nonsense: Int
 
-  /// Makes a suite.
+  /// Creates a suite.
   ///
   /// - Parameters:
   ///   - manager: The service manager.
-  ///   - nonsense: How many nonsense answers to try for each member. For a plugin loaded from outside, a call takes
-  ///     milliseconds; 20 are enough there.
+  ///   - nonsense: How many nonsense answers to try for each member. For an external plugin, a call takes milliseconds;
+  ///     20 are enough there.
   ///   - answers: The answers of a suitable host.
   public init(
     _ manager: any ServiceManager, nonsense: Int = 200,

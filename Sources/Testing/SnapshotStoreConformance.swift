@@ -12,7 +12,7 @@ public struct SnapshotStoreConformance: Sendable {
   private let largest: Int
   private let run = Nonce.make()
 
-  /// Makes a suite.
+  /// Creates a suite.
   ///
   /// - Parameters:
   ///   - store: The store.
@@ -45,14 +45,7 @@ public struct SnapshotStoreConformance: Sendable {
         defer { close(file) }
         let pipe = keeper.keep(try ConformancePipe())
         DetachedThread.start {
-          bytes.withUnsafeBytes { bytes in
-            var rest = bytes[...]
-            while !rest.isEmpty {
-              let count = write(pipe.writeEnd, UnsafeRawBufferPointer(rebasing: rest).baseAddress, rest.count)
-              guard count > 0 else { break }
-              rest = rest.dropFirst(count)
-            }
-          }
+          _ = bytes.withUnsafeBytes { FileDescriptors.write(all: $0, to: pipe.writeEnd) }
           pipe.closeWriteEnd()
         }
         let count = Int64(size)
@@ -204,7 +197,7 @@ public struct SnapshotStoreConformance: Sendable {
     }
   }
 
-  /// Carries out a check with its own file name, and deletes what is left of it.
+  /// Runs a check with a unique file name, and deletes its files afterwards.
   private func checking(
     _ part: String, _ body: (String, inout [String]) async throws -> Void
   ) async -> [String] {

@@ -59,7 +59,7 @@ public struct TransportConformance: Sendable {
   private let cut: (@Sendable () async -> Void)?
   private let make: @Sendable () async throws -> any Transport
 
-  /// Makes a suite.
+  /// Creates a suite.
   ///
   /// - Parameters:
   ///   - endpoint: The host's address and port.

@@ -1,7 +1,7 @@
 internal import QuorateContracts
 
 extension TransportConformance {
-  /// Cancellation, time limits, closing.
+  /// Cancellation, timeouts, closing.
   static let endingChecks: [Check] = [
     Check("a cancelled call ends promptly, and the connection lives on") { host in
       let endless = try host.pipe()

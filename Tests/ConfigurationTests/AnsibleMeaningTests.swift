@@ -68,7 +68,7 @@ import Testing
     #expect(
       text(yaml.findings) == """
         hosts.yml:3:9: error: the host `e1` has `10.0.0.6`, and not variables  [config.init.ansible.host]
-          why: below a host stand its variables, each with its name
+          why: a host's value is a mapping of its variables
           fix: write `e1: {ansible_host: 10.0.0.6}`
 
         """)

@@ -81,6 +81,16 @@ import Testing
     #expect(loaded.spec?.authority.certificateFile == "/srv/clusters/HOST0/ca.crt")
   }
 
+  @Test(arguments: ["ca.crt", "ca.key"])
+  func `A file of the CA that cannot be read is not taken for missing`(name: String) {
+    var surroundings = InventoryFixtures.surroundings
+    surroundings.file = { $0.hasSuffix(name) ? nil : InventoryFixtures.surroundings.file($0) }
+    let files = (0..<3).map { old($0) }.map { KubeadmInventory.File(name: $0, bytes: Array($1.utf8)) }
+    let inventory = KubeadmInventory.read(files, surroundings: surroundings)
+    #expect(inventory.authority == nil)
+    #expect(inventory.findings.filter { $0.severity == .warning }.map(\.why) == ["`HOST0/\(name)` cannot be read"])
+  }
+
   @Test func `The guide's new files give more`() throws {
     let more = "kubernetesVersion: v1.31.2\nimageRepository: registry.example.com/k8s"
     let shared = "        - {name: quota-backend-bytes, value: \"8589934592\"}"

@@ -22,6 +22,16 @@ import Testing
     }
   }
 
+  @Test func `A file that cannot be looked at is an error, and is not left out of the list`() async throws {
+    try await withFolder { folder in
+      let store = FolderStore(folder.path)
+      try await store.put(PutRequest(name: "a.db", content: .bytes([1])))
+      try FileManager.default.createSymbolicLink(atPath: folder.path + "/b.db", withDestinationPath: "b.db")
+      let error = await #expect(throws: SnapshotStoreError.self) { try await store.list() }
+      #expect(error?.what == "cannot look at \(folder.path)/b.db")
+    }
+  }
+
   @Test(.enabled(if: LoadedPlugin.isBuilt("folder")), arguments: [false, true])
   func `It also keeps it when loaded from its library`(isolated: Bool) async throws {
     try await withFolder { folder in

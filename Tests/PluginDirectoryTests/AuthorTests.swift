@@ -22,7 +22,7 @@ import Testing
     let tried = await run(["test", "my-issuer"], in: folder)
     #expect(tried.status == 0, "\(tried.text)\(tried.errorText)")
     #expect(!tried.text.contains("WRONG"))
-    #expect(tried.text.contains("with a CA that it is given"))
+    #expect(tried.text.contains("with a given CA"))
     let listed = await run(["list", "--plugin-dir", "my-issuer"], in: folder)
     #expect(listed.text.contains("loadable"))
     // An existing plugin of the same name is not overwritten.
@@ -76,7 +76,7 @@ import Testing
     let tried = await run(["test", "my-issuer", "--only", "unknown"], in: folder)
     #expect(tried.status == 0, "\(tried.text)\(tried.errorText)")
     let lines = tried.text.split(separator: "\n").filter { $0.contains("  ok ") }
-    #expect(lines.count == 2 && lines.last?.hasSuffix("it says of a function that it does not know it") == true)
+    #expect(lines.count == 2 && lines.last?.hasSuffix("it rejects an unknown function") == true)
     let manifest = "\(folder.root)/my-issuer/my-issuer.yaml"
     let text = try String(contentsOfFile: manifest, encoding: .utf8)
     try folder.write(manifest, text + "settings: {url: {type: url, required: true}}\n")

@@ -48,8 +48,8 @@ import Testing
     #expect(made.status == 0, "\(made.errorText)")
     let tried = await run("plugins", "test", "my-store", in: folder)
     #expect(tried.status == 0, "\(tried.text)\(tried.errorText)")
-    #expect(tried.text.contains("ok       it keeps what every snapshot store must keep"), "\(tried.text)")
-    #expect(tried.text.contains("ok       a large file goes through it in pieces"), "\(tried.text)")
+    #expect(tried.text.contains("ok       it conforms to the snapshot store contract"), "\(tried.text)")
+    #expect(tried.text.contains("ok       it streams a large file"), "\(tried.text)")
     try folder.write(
       "\(folder.root)/cluster.yaml",
       """

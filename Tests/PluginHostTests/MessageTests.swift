@@ -85,7 +85,7 @@ import Testing
     ("", "it is not a JSON object"), ("[]", "it is not a JSON object"), ("{}", "version is missing"),
     (#"{"version":2}"#, "its version is 2, expected 1"),
     (#"{"version":1}"#, "replies is missing"),
-    (#"{"version":1,"replies":[{"id":7}]}"#, "replies[0].id has another type than it should"),
+    (#"{"version":1,"replies":[{"id":7}]}"#, "replies[0].id has the wrong type"),
     (#"{"version":1,"replies":[{"id":"a"}]}"#, "the answer to a is not one of issued, pending and refused"),
     (#"{"version":1,"replies":[{"id":"a","issued":"no"}]}"#, "what was issued for a is not a PEM block CERTIFICATE"),
   ])

@@ -46,7 +46,7 @@ import Testing
     // Without a number, it is asked for thousands of certificates.
     let tried = await folder.quorate("test", "own-authority.py", "--requests", "20")
     #expect(tried.status == 0, "\(tried.text)\(tried.errorText)")
-    #expect(tried.text.contains("ok       it keeps what every issuer must keep, with its own CA"), "\(tried.text)")
+    #expect(tried.text.contains("ok       it conforms to the issuer contract, with its own CA"), "\(tried.text)")
   }
 
   @Test func `An executable tried by its path gets the limits of the manifest next to it`() async throws {
@@ -81,7 +81,7 @@ import Testing
       mayStartPrograms: true
       """)
     let tried = await folder.quorate("test", "starter.sh")
-    #expect(tried.text.contains("ok       it is loaded, takes its configuration"), "\(tried.text)\(tried.errorText)")
+    #expect(tried.text.contains("ok       it loads, accepts its configuration"), "\(tried.text)\(tried.errorText)")
   }
 
   @Test func `A file that is not a plugin is reported with the reason`() async throws {
@@ -117,7 +117,7 @@ import Testing
     let tried = await folder.quorate("test", ".", "--only", "streams")
     #expect(tried.status == 1)
     #expect(
-      tried.text.contains("WRONG    a large file goes through it in pieces, and is not kept in memory"),
+      tried.text.contains("WRONG    it streams a large file without buffering it"),
       "\(tried.text)\(tried.errorText)")
     #expect(tried.text.contains("             its memory grew by "), "\(tried.text)")
   }
@@ -152,8 +152,8 @@ import Testing
     let tried = await folder.quorate("test", ".", "-f", "cluster.yaml")
     #expect(tried.status == 0, "\(tried.text)\(tried.errorText)")
     #expect(!tried.text.contains("left out"), "\(tried.text)")
-    #expect(tried.text.contains("ok       it keeps what every transport must keep"))
-    #expect(tried.text.contains("ok       it keeps no memory and no open files of calls that are over"))
+    #expect(tried.text.contains("ok       it conforms to the transport contract"))
+    #expect(tried.text.contains("ok       it leaks no memory and no file descriptors"))
   }
 
   @Test func `A transport that loses exit statuses is reported`() async throws {
@@ -168,11 +168,11 @@ import Testing
     let tried = await folder.quorate("test", ".")
     #expect(tried.status == 0, "\(tried.text)\(tried.errorText)")
     #expect(!tried.text.contains("There is nothing to fix"), "\(tried.text)")
-    let end = "\nEvery check that could be run passed. Not tried: it keeps what every transport must keep; "
+    let end = "\nEvery check that could be run passed. Not tried: it conforms to the transport contract; "
     #expect(tried.text.contains(end), "\(tried.text)")
     #expect(tried.text.contains("\n  fix: name a configuration with -f; "), "\(tried.text)")
     let told = await folder.quorate("test", ".", "--output", "json")
-    let summary = #"{"type":"summary","outcome":"incomplete","notTried":["it keeps what every transport must keep","#
+    let summary = #"{"type":"summary","outcome":"incomplete","notTried":["it conforms to the transport contract","#
     #expect(told.text.contains(summary), "\(told.text)")
   }
 

@@ -98,7 +98,7 @@ import Testing
       wrong?.why.contains("is not an SSH server; it said: HTTP/1.1 400 Bad Request") == true, "\(wrong?.why ?? "")")
     let shy = try TestSignal.listener(says: "")
     let closed = await error(shy.port)
-    #expect(closed?.why.contains("closed the connection without a word") == true, "\(closed?.why ?? "")")
+    #expect(closed?.why.contains("closed the connection without an SSH banner") == true, "\(closed?.why ?? "")")
     let refused = await error(1)
     #expect(refused?.why == "cannot connect to 127.0.0.1 port 1: connection refused", "\(refused?.why ?? "")")
     let unknown = await error(22, host: "no-such-host.invalid")

@@ -21,6 +21,16 @@ import Testing
     #expect(!matches("a", "ab") && !matches("", ""))
   }
 
+  @Test func `A file that cannot be read is not said to be missing, nor its host to be unknown`() throws {
+    let (files, unreadable) = KnownHostsFiles(["/", "/dev/null", "/proc/self/none"]).read()
+    let policy = HostKeyPolicy(
+      name: "a", endpoint: HostEndpoint(host: "a"), knownHosts: files, unreadable: unreadable, firstFile: "/",
+      pinned: [])
+    let offered = try #require(KnownHosts("a \(key)".utf8, file: "").entries.first).key
+    #expect(unreadable == ["/ cannot be read (is a directory)"])
+    #expect(policy.rejection(of: offered)?.why.hasPrefix("the host key of a cannot be checked") == true)
+  }
+
   @Test func `A pattern with many stars is matched quickly`() {
     #expect(!matches(String(repeating: "*a", count: 200), String(repeating: "a", count: 400) + "b"))
   }
@@ -29,7 +39,7 @@ import Testing
     let folder = try await TemporaryFolder()
     try folder.write("h", "[10.0.0.6]:2222,infra0 \(key)\n10.0.0.7 \(other)\n")
     let hashed = await LocalProgram.run(["ssh-keygen", "-H", "-f", folder.path("h")])
-    guard hashed.status == 0 else { return }
+    try #require(hashed.status == 0)
     let hosts = KnownHosts(Array(try folder.read("h").utf8), file: "h")
     #expect(hosts.entries.count == 3)
     #expect(hosts.entries.filter { $0.hosts.matches("10.0.0.7") }.map(\.line) == [3])
@@ -59,7 +69,7 @@ import Testing
     let folder = try await TemporaryFolder()
     try folder.write("k", key + "\n")
     let shown = await LocalProgram.run(["ssh-keygen", "-lf", folder.path("k")])
-    guard shown.status == 0 else { return }
+    try #require(shown.status == 0)
     let entry = KnownHosts(Array("a \(key)".utf8), file: "f").entries.first
     #expect(shown.text.split(separator: " ").dropFirst().first.map(String.init) == entry?.key.fingerprint)
   }

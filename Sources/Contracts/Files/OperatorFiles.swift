@@ -1,8 +1,8 @@
 import Glibc
 
-/// Files on the operator's machine: a CA that the user brought, or keeps there (`ca.keyAt: operator`).
+/// Files on the operator's machine, such as a CA that the user supplies or keeps there (`ca.keyAt: operator`).
 public struct OperatorFiles: Sendable {
-  /// Reads and writes below no particular folder; paths are absolute.
+  /// Creates a value. All paths are absolute.
   public init() {}
 
   /// Reads a small file.
@@ -73,7 +73,7 @@ public struct OperatorFiles: Sendable {
     try writeTogether([(content, path, UInt32(mode))])
   }
 
-  /// Writes files like ``write(_:to:mode:)``, the first gets its name when all are written and synced.
+  /// Writes files like ``write(_:to:mode:)``. None gets its final name until all are written and synced.
   ///
   /// - Throws: ``RunFailure`` when one cannot be written, or exists: then none of them is there.
   package func writeTogether(_ writes: [(content: SecretBytes, path: String, mode: UInt32)]) throws(RunFailure) {
@@ -104,7 +104,7 @@ public struct OperatorFiles: Sendable {
     }
   }
 
-  /// Writes files like ``replace(_:at:mode:)``, the first rename only when all are written and synced.
+  /// Writes files like ``replace(_:at:mode:)``. None is renamed until all are written and synced.
   ///
   /// - Throws: ``RunFailure`` when one cannot be written; before the first rename nothing was changed.
   package func replaceTogether(_ writes: [(content: SecretBytes, path: String, mode: UInt32)]) throws(RunFailure) {
@@ -150,7 +150,7 @@ public struct OperatorFiles: Sendable {
 
   /// Corrects a file's mode.
   ///
-  /// - Returns: Whether it was another one.
+  /// - Returns: Whether the mode changed.
   package func correct(mode: UInt16, of path: String) throws(RunFailure) -> Bool {
     var status = stat()
     guard stat(path, &status) == 0 else { throw failure("cannot look at \(path)") }

@@ -2,7 +2,7 @@ import Glibc
 
 /// A new file on the operator's machine. It is called `PATH.partial` until it is complete, and never takes another file's place.
 package struct PartialFile: Sendable {
-  /// How the name of a file ends that is not complete.
+  /// The suffix of an incomplete file's name.
   package static let suffix = ".partial"
 
   /// Its final path.

@@ -6,15 +6,15 @@ import Glibc
 /// The calling thread must have `SIGPIPE` blocked (``blockBrokenPipeSignal()``), because a closed reader is a normal
 /// result here.
 public struct DescriptorIO: Sendable {
-  /// What an attempt came to.
+  /// The result of an attempt.
   public enum Outcome: Sendable, Hashable {
-    /// This many bytes went over; never 0.
+    /// This many bytes were transferred; never 0.
     case moved(Int)
     /// Nothing now: wait until the descriptor is ready.
     case wouldBlock
     /// Reading: the end. Writing: the reader is gone.
     case ended
-    /// An error of the system, an `errno`.
+    /// A system error: an `errno`.
     case failed(Int32)
   }
 
@@ -24,7 +24,7 @@ public struct DescriptorIO: Sendable {
   public let descriptor: Int32
   private let kind: Kind
 
-  /// Looks at a descriptor.
+  /// Wraps a descriptor.
   public init(_ descriptor: Int32) {
     self.descriptor = descriptor
     var status = stat()
@@ -101,7 +101,7 @@ public struct DescriptorIO: Sendable {
     return .failed(ECANCELED)
   }
 
-  /// Blocks `SIGPIPE` for the calling thread, for good: for threads that a transport made itself.
+  /// Blocks `SIGPIPE` permanently for the calling thread. For threads that a transport started itself.
   public static func blockBrokenPipeSignal() {
     var set = sigset_t()
     sigemptyset(&set)

@@ -1,5 +1,4 @@
-/// What a transport and a host say to each other before a command: the host's mark that the command has started, and
-/// sudo's question for a password.
+/// The exchange between a transport and a host before a command: the host's start marker, and sudo's password prompt.
 ///
 /// This is a pure state machine without input or output. A transport starts ``ElevationForm/line`` (or `words`),
 /// passes on what the host writes, and does what the events say:
@@ -38,7 +37,7 @@ public struct ElevationDialogue: Sendable {
     case notStarted(TransportError)
   }
 
-  /// With whose rights the command runs.
+  /// The privileges that the command runs with.
   public let form: ElevationForm
   /// The word that marks the beginning: 32 hexadecimal digits, different for each command.
   public let nonce: String
@@ -55,21 +54,21 @@ public struct ElevationDialogue: Sendable {
   private var outputNoise = Noise()
   private var passwordsSent = 0
   private var prompts = 0
-  /// What was said between the first question and the second.
+  /// The output between the first prompt and the second.
   private var saidBetween = ""
 
   /// How long a command may take to start, in seconds, not counting the time a person needs to type a password. sudo
   /// may wait for someone to confirm it on a phone.
   public static let startSeconds = 120.0
-  /// With this status a shell ends that takes the greeting for commands.
+  /// The exit status of a shell that runs the greeting as commands.
   static let otherShellStatus: Int32 = 97
 
-  /// Makes the dialogue for one command, with its own nonce.
+  /// Creates the dialogue for one command, with its own nonce.
   public init(_ form: ElevationForm) {
     self.init(form, nonce: Self.makeNonce())
   }
 
-  /// Makes the dialogue of one command, with a nonce of its own.
+  /// Creates the dialogue of one command, with its own nonce.
   ///
   /// - Parameter checksSudo: Whether the form ``ElevationForm/sudo`` skips `sudo -n` if that would count as a failed login.
   ///   Pass true until a command has started in that form. If there is no password to continue with, try the same command

@@ -1,4 +1,4 @@
-/// With whose rights a command runs on a host, and the constant command line that starts it.
+/// The privileges that a command runs with on a host, and the constant command line that starts it.
 ///
 /// Every command line does the same: it skips a line of its input, reads a nonce (the next line), writes the nonce and a
 /// dot as a line to standard output and standard error, reads one line of shell text, and does what it says, with the rest

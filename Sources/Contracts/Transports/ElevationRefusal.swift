@@ -3,7 +3,7 @@
 /// The messages are those of sudo 1.8 and 1.9 (`plugins/sudoers`), sudo-rs 0.2 (`src/common/error.rs`) and
 /// pam_faillock in the C locale. Messages that are not recognised are quoted.
 struct ElevationRefusal: Sendable {
-  /// With whose rights it should have run.
+  /// The privileges it should have run with.
   var form: ElevationForm
   /// What the host wrote.
   var said: String
@@ -35,7 +35,7 @@ struct ElevationRefusal: Sendable {
       fix: "log in as \(who) by hand and try: sudo true")
   }
 
-  /// What sudo is known to say; nil: it is something else.
+  /// The error for a known message of sudo; nil if the output is something else.
   private func sudoError(host: String, user: String?) -> TransportError? {
     let who = user ?? "the login user"
     if isLocked { return locked(host: host, user: user) }
@@ -87,7 +87,7 @@ struct ElevationRefusal: Sendable {
       fix: Self.shellAdvice)
   }
 
-  /// The error for a command that has not begun in time.
+  /// The error for a command that did not start in time.
   func lateness(host: String, user: String?, seconds: Int) -> TransportError {
     let who = user ?? "the login user"
     return TransportError(
@@ -101,7 +101,7 @@ struct ElevationRefusal: Sendable {
 
   // MARK: The password
 
-  /// The error after a second question for a password that was sent.
+  /// The error when sudo prompts again after it got the password.
   ///
   /// - Parameter between: What was said between the questions. After a wrong password that is a complaint. If nothing
   ///   was said, the next question is for something else: sudo uses the text of `-p` for all of them.
@@ -174,7 +174,7 @@ extension TransportError {
   }
 }
 
-/// Makes text from a host fit for a message.
+/// Sanitizes text from a host for use in messages.
 public enum HostWords {
   /// The last 300 characters on one line, without control characters, which could move a terminal's cursor.
   public static func printable(_ text: String) -> String {

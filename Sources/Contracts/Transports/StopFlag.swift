@@ -1,10 +1,10 @@
 internal import Synchronization
 
-/// Tells a blocking call whether its result is still waited for.
+/// Tells a blocking call that it was cancelled.
 package final class StopFlag: Sendable {
   private let value = Atomic(false)
 
-  /// Makes a flag for a call whose result is waited for.
+  /// Creates a flag that is not set.
   package init() {}
 
   /// Whether the call should end.

@@ -7,13 +7,13 @@ internal import Synchronization
 /// The command is a constant; the address arrives on its input. While the stream is open, it takes up one of the
 /// commands that a transport may run at once.
 public enum StreamRelay {
-  /// What came of an attempt.
+  /// The result of an attempt.
   public enum Outcome: Sendable {
     /// A connected stream socket; the caller owns it.
     case connected(Int32)
     /// The host has none of the programs.
     case noProgram
-    /// The program could not connect: what it said.
+    /// The program could not connect: its message.
     case unreachable(String)
   }
 
@@ -49,7 +49,7 @@ public enum StreamRelay {
   ///     only when one of them ends.
   ///   - run: Runs a command on the host, as ``Transport/run(_:on:)`` does. It runs until the stream ends.
   /// - Throws: What `run` threw before the stream was connected; ``TransportError/Code/cancelled``;
-  ///   ``TransportError/Code/streamTargetUnreachable`` when the time is up.
+  ///   ``TransportError/Code/streamTargetUnreachable`` on timeout.
   public static func open(
     to address: String, port: UInt16, host: String, seconds: Double = 30,
     run: @escaping @Sendable (RunRequest) async throws(TransportError) -> RunReply
@@ -112,13 +112,13 @@ public enum StreamRelay {
     }
   }
 
-  /// The first event: the connection, its failure, or the time limit.
+  /// Records which came first: the connection, its failure, or the timeout.
   private final class Race: Sendable {
     enum End { case connected, failed, late }
 
     private let end = Mutex<End?>(nil)
 
-    /// Whether this is how it ends; false: it has ended otherwise.
+    /// Records an outcome; false if another one came first.
     func ends(as end: End) -> Bool {
       self.end.withLock { known in
         known = known ?? end

@@ -1,13 +1,12 @@
-/// A cluster that was made without Quorate, as described by the configuration that takes it over. It counts as long
-/// as no host has a record of Quorate's own (``MemberRecord``); the paths in it count as long as the new ones do not
-/// exist.
+/// A cluster that was created without Quorate, as described by the configuration that adopts it. It applies until a
+/// host has a ``MemberRecord``; its paths apply until the new ones exist.
 public struct AdoptedCluster: Sendable, Codable, Hashable {
   /// etcd's cluster id, 16 hexadecimal digits: data of any other cluster is left alone.
   public var clusterID: String
   /// The `--initial-cluster-token` it was made with; etcd's own default is `etcd-cluster`.
   public var token: String
 
-  /// Makes a value.
+  /// Creates a value.
   public init(clusterID: String, token: String = AdoptedCluster.defaultToken) {
     self.clusterID = clusterID
     self.token = token
@@ -17,12 +16,12 @@ public struct AdoptedCluster: Sendable, Codable, Hashable {
   public static let defaultToken = "etcd-cluster"
 }
 
-/// A member of an adopted cluster whose files are not where kubeadm has them: how it runs, and how it is asked until it
-/// has Quorate's own.
+/// A member of an adopted cluster whose files are not at kubeadm's paths: how it runs, and how to reach it until it has
+/// Quorate's files.
 public struct AdoptedMember: Sendable, Codable, Hashable {
   /// The systemd unit that runs it (`etcd.service`): it is stopped and disabled when Quorate's own takes its place.
   public var unit: String
-  /// A certificate on the host that the member takes from a client, with its key: its own, mostly.
+  /// A certificate on the host that the member accepts from a client; usually its own.
   public var certificate: String
   /// The certificate's key.
   public var key: String
@@ -31,7 +30,7 @@ public struct AdoptedMember: Sendable, Codable, Hashable {
   /// The CA's key, if it is on this host.
   public var authorityKey: String?
 
-  /// Makes a value.
+  /// Creates a value.
   public init(unit: String, certificate: String, key: String, authority: String, authorityKey: String? = nil) {
     self.authorityKey = authorityKey
     self.unit = unit

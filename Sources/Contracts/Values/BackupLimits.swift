@@ -1,16 +1,16 @@
-/// How old a cluster's last backup may be, and the last proof that one can be restored.
+/// The maximum age of a cluster's latest backup, and of the latest proof that one can be restored.
 public struct BackupLimits: Sendable, Codable, Hashable {
-  /// How many seconds ago the last snapshot may have been taken; nil: at any time, or never.
+  /// The maximum age of the latest snapshot in seconds; nil: no limit.
   public var snapshotSeconds: Int64?
-  /// How many seconds ago a trial restore may have succeeded last; nil: likewise.
+  /// The maximum age of the latest successful trial restore in seconds; nil: no limit.
   public var proofSeconds: Int64?
 
-  /// Makes a value.
+  /// Creates a value.
   public init(snapshotSeconds: Int64? = nil, proofSeconds: Int64? = nil) {
     self.snapshotSeconds = snapshotSeconds
     self.proofSeconds = proofSeconds
   }
 
-  /// Whether there is any.
+  /// Whether there is any limit.
   public var isSet: Bool { snapshotSeconds != nil || proofSeconds != nil }
 }

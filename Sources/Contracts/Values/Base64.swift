@@ -11,7 +11,7 @@ public enum Base64 {
     }
   }
 
-  /// How many characters so many bytes are.
+  /// The length of the encoding of this many bytes.
   public static func encodedCount(_ count: Int) -> Int { (count + 2) / 3 * 4 }
 
   /// Writes the text of bytes into memory of ``encodedCount(_:)`` bytes, and nowhere else.

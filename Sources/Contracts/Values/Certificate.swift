@@ -1,12 +1,12 @@
 /// Which of the guide's certificates one is (kubeadm `certlist.go`).
 public enum CertificateRole: String, Sendable, Codable, Hashable, CaseIterable {
-  /// What a member shows to its clients.
+  /// Presented by a member to its clients.
   case server
-  /// What a member shows to other members, as server and as client.
+  /// Presented by a member to its peers, as server and as client.
   case peer
-  /// What probes and this tool show to a member.
+  /// Presented to a member by probes and by Quorate.
   case healthcheckClient = "healthcheck-client"
-  /// What a kube-apiserver shows to a member.
+  /// Presented to a member by a kube-apiserver.
   case apiserverEtcdClient = "apiserver-etcd-client"
 
   /// Whether the member's own process reads it; the others are for clients of the member.
@@ -23,14 +23,14 @@ public struct CertificateProfile: Sendable, Codable, Hashable {
   public var dnsNames: [String]
   /// IP addresses in kubeadm's order, without duplicates.
   public var addresses: [IPAddress]
-  /// Whether it serves (extended key usage serverAuth).
+  /// Whether it is for a server (extended key usage serverAuth).
   public var isServer: Bool
   /// Whether it is a client's (extended key usage clientAuth).
   public var isClient: Bool
   /// The key's algorithm.
   public var keyAlgorithm: KeyAlgorithm
 
-  /// Makes a profile.
+  /// Creates a profile.
   public init(
     commonName: String, organization: String? = nil, dnsNames: [String] = [], addresses: [IPAddress] = [],
     isServer: Bool, isClient: Bool, keyAlgorithm: KeyAlgorithm
@@ -47,7 +47,7 @@ public struct CertificateProfile: Sendable, Codable, Hashable {
 
 /// What a certificate says, read from its bytes.
 public struct ParsedCertificate: Sendable, Codable, Hashable {
-  /// The serial number, lower-case hexadecimal without leading zeros.
+  /// The serial number, lowercase hexadecimal without leading zeros.
   public var serial: String
   /// The subject's common name; nil if it has none.
   public var commonName: String?
@@ -71,24 +71,24 @@ public struct ParsedCertificate: Sendable, Codable, Hashable {
   public var isAuthority: Bool?
   /// Whether basicConstraints is critical.
   public var basicConstraintsIsCritical: Bool
-  /// The subject key identifier, upper-case hexadecimal with colons; nil if there is none.
+  /// The subject key identifier, uppercase hexadecimal with colons; nil if there is none.
   public var subjectKeyIdentifier: String?
   /// The authority key identifier, likewise.
   public var authorityKeyIdentifier: String?
-  /// The first moment it is valid.
+  /// The start of its validity.
   public var notBefore: Instant
-  /// The last moment it is valid.
+  /// The end of its validity.
   public var notAfter: Instant
   /// The public key's algorithm; nil if it is not one of ``KeyAlgorithm``.
   public var keyAlgorithm: KeyAlgorithm?
-  /// SHA-256 of the SubjectPublicKeyInfo, lower-case hexadecimal.
+  /// SHA-256 of the SubjectPublicKeyInfo, lowercase hexadecimal.
   public var publicKeyFingerprint: String
-  /// SHA-256 of the certificate, lower-case hexadecimal.
+  /// SHA-256 of the certificate, lowercase hexadecimal.
   public var fingerprint: String
   /// The signature's algorithm, by OpenSSL's long name.
   public var signatureAlgorithm: String
 
-  /// Makes a value; PKI does so from DER or PEM.
+  /// Creates a value; PKI does so from DER or PEM.
   public init(
     serial: String, commonName: String?, organizations: [String], issuer: String, dnsNames: [String],
     addresses: [IPAddress], otherNames: [String], keyUsages: [String], keyUsageIsCritical: Bool,

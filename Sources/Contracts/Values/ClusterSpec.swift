@@ -5,7 +5,7 @@ public struct ClusterSpec: Sendable, Codable, Hashable {
   /// The Kubernetes version whose kubeadm is followed; nil: the version of the hosts' own kubeadm, which has not been
   /// asked for yet.
   public var kubernetesVersion: Version?
-  /// Who names that version.
+  /// Where that version comes from.
   public var versionSource: VersionSource
   /// The etcd version, if the configuration sets it; nil: the one that ``EtcdRelease`` has for the Kubernetes
   /// version.
@@ -40,16 +40,16 @@ public struct ClusterSpec: Sendable, Codable, Hashable {
   public var manifestWriter: PluginChoice
   /// The store for snapshots; nil: the cluster's own folder on the operator's machine.
   public var snapshotStore: PluginChoice?
-  /// How old the cluster's backups may be; nil: as old as they are.
+  /// The maximum age of the cluster's backups; nil: no limit.
   public var backupLimits: BackupLimits?
   /// The source of programs that hosts lack; nil: there is none, and nothing is installed.
   public var installation: InstallationSpec?
-  /// Folders with manifests of plugins from outside that the configuration names, absolute.
+  /// Folders with manifests of external plugins that the configuration names, absolute.
   public var pluginFolders: [String] = []
-  /// The lock file whose sums plugins from outside must have, absolute; nil: there is none.
+  /// The absolute path of the lock file with the checksums of external plugins; nil: there is none.
   public var pluginLock: String?
 
-  /// Who names the Kubernetes version.
+  /// Where the Kubernetes version comes from.
   public enum VersionSource: String, Sendable, Codable, Hashable {
     /// The configuration.
     case configuration
@@ -67,7 +67,7 @@ public struct ClusterSpec: Sendable, Codable, Hashable {
     case none
   }
 
-  /// Makes a specification.
+  /// Creates a specification.
   public init(
     name: String, kubernetesVersion: Version?, etcdVersion: Version? = nil, imageRepository: String? = nil,
     imageTag: String? = nil, hosts: [HostSpec], allowEvenMembers: Bool = false,
@@ -102,7 +102,7 @@ public struct PluginChoice: Sendable, Codable, Hashable {
   /// The settings under `with:`, checked against the plugin's schema.
   public var settings: SettingsValue
 
-  /// Makes a choice.
+  /// Creates a choice.
   public init(_ plugin: String, settings: SettingsValue = .object([:])) {
     self.plugin = plugin
     self.settings = settings
@@ -116,7 +116,7 @@ public struct EtcdArgument: Sendable, Codable, Hashable {
   /// Its value.
   public var value: String
 
-  /// Makes an argument.
+  /// Creates an argument.
   public init(name: String, value: String) {
     self.name = name
     self.value = value
@@ -144,7 +144,7 @@ public struct AuthoritySpec: Sendable, Codable, Hashable {
   /// A new CA's validity in seconds; kubeadm's is 87600h.
   public var validitySeconds: Int64
 
-  /// Makes a value with kubeadm's defaults.
+  /// Creates a value with kubeadm's defaults.
   public init(
     keyAt: KeyPlace = .firstHost, certificateFile: String? = nil, keyFile: String? = nil,
     validitySeconds: Int64 = 87_600 * 3600
@@ -163,7 +163,7 @@ public struct CertificateSpec: Sendable, Codable, Hashable {
   /// A leaf's validity in seconds; kubeadm's is 8760h.
   public var validitySeconds: Int64
 
-  /// Makes a value; the defaults are ECDSA P-256 and 8760h.
+  /// Creates a value; the defaults are ECDSA P-256 and 8760h.
   public init(keyAlgorithm: KeyAlgorithm = .ecdsaP256, validitySeconds: Int64 = 8_760 * 3600) {
     self.keyAlgorithm = keyAlgorithm
     self.validitySeconds = validitySeconds

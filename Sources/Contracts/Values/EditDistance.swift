@@ -1,4 +1,4 @@
-/// How far a name is from another one, to find what a writer meant.
+/// The edit distance between names, for "did you mean" suggestions.
 package enum EditDistance {
   /// The most similar name, if one is similar enough: at most a third of its letters differ, and no more than `most`.
   package static func nearest(_ name: String, among candidates: [String], most: Int = .max) -> String? {

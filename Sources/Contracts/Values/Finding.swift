@@ -24,10 +24,10 @@ public struct Finding: Sendable, Codable, Hashable {
   public var what: String
   /// Why it matters; may be empty.
   public var why: String
-  /// How to mend it; may be empty.
+  /// How to fix it; may be empty.
   public var fix: String
 
-  /// Makes a finding.
+  /// Creates a finding.
   public init(
     _ severity: Severity, code: String, host: String? = nil, position: SourcePosition? = nil, what: String,
     why: String = "", fix: String = ""
@@ -51,7 +51,7 @@ public struct SourcePosition: Sendable, Codable, Hashable, CustomStringConvertib
   /// The column, from 1.
   public var column: Int
 
-  /// Makes a position.
+  /// Creates a position.
   public init(file: String, line: Int, column: Int) {
     self.file = file
     self.line = line

@@ -7,7 +7,7 @@ public struct FixedCommand: Sendable, Hashable, CustomStringConvertible {
   /// What `sh -c` is given.
   public let text: String
 
-  /// Makes a command from a literal.
+  /// Creates a command from a literal.
   public init(shell text: StaticString) {
     self.text = text.description
     precondition(
@@ -15,7 +15,7 @@ public struct FixedCommand: Sendable, Hashable, CustomStringConvertible {
       "a fixed command must mean the same to every login shell")
   }
 
-  /// A command that is a constant in another process, and came from there.
+  /// A command that is a constant in the process that sent it.
   package init(carried text: String) { self.text = text }
 
   /// The command line, as a login shell is given it: `sh -c 'TEXT'`.

@@ -1,4 +1,4 @@
-/// Bytes and numbers as text, in lower-case hexadecimal.
+/// Bytes and numbers as text, in lowercase hexadecimal.
 package enum Hexadecimal {
   private static let digits = Array("0123456789abcdef".utf8)
 
@@ -9,7 +9,7 @@ package enum Hexadecimal {
     return String(decoding: text, as: UTF8.self)
   }
 
-  /// 16 digits, however small the number is.
+  /// Always 16 digits.
   package static func text(of number: UInt64) -> String {
     let digits = String(number, radix: 16)
     return String(repeating: "0", count: 16 - digits.count) + digits

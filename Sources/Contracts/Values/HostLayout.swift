@@ -4,7 +4,7 @@ public struct HostLayout: Sendable, Codable, Hashable {
   public let root: String
   private let dataFolderBelowRoot: String
 
-  /// Makes a layout.
+  /// Creates a layout.
   public init(root: String = "", dataFolder: String = "/var/lib/etcd") {
     self.root = root == "/" ? "" : root
     dataFolderBelowRoot = dataFolder
@@ -29,7 +29,7 @@ public struct HostLayout: Sendable, Codable, Hashable {
   public var authorityCertificate: String { path("/etc/kubernetes/pki/etcd/ca.crt") }
   /// `/etc/kubernetes/pki/etcd/ca.key`; on the first host only, or nowhere.
   public var authorityKey: String { path("/etc/kubernetes/pki/etcd/ca.key") }
-  /// What a rotation of the CA keeps on the first host until it has ended.
+  /// Where the first host keeps the state of a CA rotation until it is complete.
   public var rotationFolder: String { quorateFolder + "/rotation" }
   /// The new CA's certificate while the CA is rotated.
   public var nextAuthorityCertificate: String { rotationFolder + "/ca.crt" }
@@ -37,25 +37,25 @@ public struct HostLayout: Sendable, Codable, Hashable {
   public var nextAuthorityKey: String { rotationFolder + "/ca.key" }
   /// Quorate's own folder on a host: the member's record, staged files, what `process` needs.
   public var quorateFolder: String { path("/etc/kubernetes/quorate") }
-  /// What the host keeps of the cluster's identity outside the data folder.
+  /// The host's record of the cluster's identity, kept outside the data folder.
   public var memberRecord: String { path("/etc/kubernetes/quorate/member.json") }
   /// Where a static pod's manifest is kept while its member is stopped.
   public var parkedManifest: String { path("/etc/kubernetes/quorate/etcd.yaml.parked") }
-  /// What the host keeps of a restore that is under way.
+  /// The host's record of a restore in progress.
   public var restoreRecord: String { path("/etc/kubernetes/quorate/restore.json") }
-  /// What does a restore's part on the host, while one is under way.
+  /// The script that does the host's part of a restore in progress.
   public var restoreScript: String { path("/etc/kubernetes/quorate/restore.sh") }
   /// Keys whose certificates were asked for and are not issued yet, each with its request.
   public var pendingFolder: String { quorateFolder + "/pending" }
   /// The path of a key whose certificate is not issued yet.
   public func pendingKey(_ role: CertificateRole) -> String { pendingFolder + "/" + role.rawValue + ".key" }
-  /// The path of what was asked for it (``PendingRequest``).
+  /// The path of its request (``PendingRequest``).
   public func pendingRequest(_ role: CertificateRole) -> String { pendingFolder + "/" + role.rawValue + ".json" }
-  /// The lock of one operator at a time; gone after a restart of the host, as a lock should be.
+  /// The lock that admits one operator at a time. It does not survive a reboot.
   public var lockFile: String { path("/run/quorate/lock") }
   /// etcd's data folder.
   public var dataFolder: String { path(dataFolderBelowRoot) }
-  /// The folder of the member's log.
+  /// The folder of the member's write-ahead log.
   package var walFolder: String { dataFolder + "/member/wal" }
   /// The member's database.
   package var databaseFile: String { dataFolder + "/member/snap/db" }

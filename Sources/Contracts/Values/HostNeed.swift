@@ -1,7 +1,7 @@
 /// Something that a host must have so that its member runs: a program, a container image, or a setting of its system.
 ///
-/// A service manager lists them in ``ServiceReply/needs``, with what the host has. If the user allows it, Quorate brings what is
-/// missing. Otherwise the findings of the service manager say what to install.
+/// A service manager lists them in ``ServiceReply/needs``, with what the host has. If the user allows it, Quorate
+/// installs what is missing. Otherwise the findings of the service manager say what to install.
 public struct HostNeed: Sendable, Codable, Hashable {
   /// What is needed.
   public enum Kind: Sendable, Codable, Hashable {
@@ -15,14 +15,14 @@ public struct HostNeed: Sendable, Codable, Hashable {
 
   /// What is needed.
   public var kind: Kind
-  /// The version of a program that the member is made for; nil: any version that works with the others.
+  /// The version of the program that the member needs; nil: any compatible version.
   public var version: Version?
   /// The version of the program that the host has; nil: it has none, or the program did not say.
   public var seen: Version?
   /// Whether the host has what is needed. A program of another version may do too.
   public var isMet: Bool
 
-  /// Makes a value.
+  /// Creates a value.
   public init(_ kind: Kind, version: Version? = nil, seen: Version? = nil, isMet: Bool) {
     self.kind = kind
     self.version = version

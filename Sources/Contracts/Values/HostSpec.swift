@@ -6,7 +6,7 @@ public struct HostSpec: Sendable, Codable, Hashable {
   public var address: IPAddress
   /// Where to log in.
   public var endpoint: HostEndpoint
-  /// A folder on that machine that takes the place of `/`; nil: `/` itself. Absolute.
+  /// An absolute path on that machine that replaces `/`; nil: `/` itself.
   public var root: String?
   /// The member's ports.
   public var ports: MemberPorts
@@ -22,7 +22,7 @@ public struct HostSpec: Sendable, Codable, Hashable {
   /// were none.
   public var adopted: AdoptedMember?
 
-  /// Makes a host.
+  /// Creates a host.
   public init(
     name: String, address: IPAddress, endpoint: HostEndpoint? = nil, root: String? = nil,
     ports: MemberPorts = MemberPorts(), dataFolder: String = "/var/lib/etcd", serverSANs: [String] = [],
@@ -39,7 +39,7 @@ public struct HostSpec: Sendable, Codable, Hashable {
     self.extraArguments = extraArguments
   }
 
-  /// Makes a host whose entry in the configuration would be its name and its address.
+  /// Creates a host that has only a name and an address in the configuration.
   ///
   /// - Parameter others: The cluster's hosts: its data folder is theirs.
   public init(name: String, address: IPAddress, beside others: [HostSpec]) {
@@ -74,7 +74,7 @@ public struct MemberPorts: Sendable, Codable, Hashable {
   /// For probes and metrics, on loopback, plain HTTP; 2381 as kubeadm has it.
   public var metrics: UInt16
 
-  /// Makes a value.
+  /// Creates a value.
   public init(client: UInt16 = 2379, peer: UInt16 = 2380, metrics: UInt16 = 2381) {
     self.client = client
     self.peer = peer

@@ -20,7 +20,7 @@ public struct IPAddress: Sendable, Hashable, CustomStringConvertible {
     }
   }
 
-  /// Makes an address from 4 or 16 bytes in network order; nil for any other number.
+  /// Creates an address from 4 or 16 bytes in network order; nil for any other number.
   public init?(bytes: [UInt8]) {
     guard bytes.count == 4 || bytes.count == 16 else { return nil }
     self.bytes = bytes
@@ -88,7 +88,7 @@ public struct NetworkEndpoint: Sendable, Codable, Hashable, CustomStringConverti
   /// The port, 1 to 65535.
   public var port: UInt16
 
-  /// Makes an endpoint.
+  /// Creates an endpoint.
   public init(address: IPAddress, port: UInt16) {
     self.address = address
     self.port = port

@@ -6,7 +6,7 @@ public struct InstallationSpec: Sendable, Codable, Hashable {
     case hosts
     /// The packages of the hosts' distribution, by apt or dnf.
     case packages
-    /// The releases of the projects themselves, checked against the sums that they publish.
+    /// The projects' own releases, verified against their published checksums.
     case upstream
     /// One file that `quorate bundle make` has written.
     case bundle
@@ -20,7 +20,7 @@ public struct InstallationSpec: Sendable, Codable, Hashable {
   /// For `bundle`: the file on the operator's machine, absolute.
   public var bundleFile: String?
 
-  /// Makes a value.
+  /// Creates a value.
   public init(source: Source, mirror: String? = nil, bundleFile: String? = nil) {
     self.source = source
     self.mirror = mirror

@@ -5,7 +5,7 @@ public struct Instant: Sendable, Codable, Hashable, Comparable {
   /// Seconds since 1970-01-01T00:00:00Z.
   public var secondsSinceEpoch: Int64
 
-  /// Makes a moment from seconds since 1970-01-01T00:00:00Z.
+  /// Creates a moment from seconds since 1970-01-01T00:00:00Z.
   public init(secondsSinceEpoch: Int64) { self.secondsSinceEpoch = secondsSinceEpoch }
 
   /// Reads a moment as ``text`` writes it; nil: it is something else.
@@ -24,7 +24,7 @@ public struct Instant: Sendable, Codable, Hashable, Comparable {
   /// The earlier moment is less.
   public static func < (left: Instant, right: Instant) -> Bool { left.secondsSinceEpoch < right.secondsSinceEpoch }
 
-  /// The moment so many seconds later.
+  /// The moment this many seconds later.
   public func advanced(bySeconds seconds: Int64) -> Instant {
     Instant(secondsSinceEpoch: secondsSinceEpoch + seconds)
   }

@@ -38,7 +38,7 @@ package indirect enum JSONText: Sendable {
     }
   }
 
-  /// A string as RFC 8259 section 7 writes it, without characters that JSON allows and a terminal may obey.
+  /// A string as RFC 8259 section 7 writes it. Characters that could control a terminal are escaped too.
   private static func quoted(_ text: String) -> String {
     var result = "\""
     for scalar in text.unicodeScalars {

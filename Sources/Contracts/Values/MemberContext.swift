@@ -22,16 +22,16 @@ public struct MemberContext: Sendable, Codable, Hashable {
   public var imageRepository: String?
   /// The image's tag, if the configuration sets it.
   public var imageTag: String?
-  /// Extra arguments: the cluster's, then the host's; a host's wins over the cluster's of the same name.
+  /// Extra arguments: the cluster's, then the host's; a host's overrides the cluster's of the same name.
   public var extraArguments: [EtcdArgument]
   /// The keys' algorithm.
   public var keyAlgorithm: KeyAlgorithm
   /// How long a leaf certificate is valid, in seconds; nil: as kubeadm has it.
   public var certificateValiditySeconds: Int64?
-  /// Likewise of a new CA.
+  /// The same for a new CA.
   public var authorityValiditySeconds: Int64?
 
-  /// Makes a context.
+  /// Creates a context.
   public init(
     clusterName: String, token: String?, host: HostSpec, isFirst: Bool, members: [HostSpec], phase: MemberPhase,
     kubernetesVersion: Version, etcdVersion: Version, image: String, imageRepository: String? = nil,

@@ -23,7 +23,7 @@ public struct MemberUnit: Sendable, Hashable {
   /// etcd's arguments, `--name=value` each.
   public var arguments: [String]
 
-  /// Makes a unit. No value may hold a line break.
+  /// Creates a unit. No value may hold a line break.
   public init(name: String, binary: String, dataFolder: String, record: String, arguments: [String]) {
     self.name = name
     self.binary = binary

@@ -1,4 +1,4 @@
-/// A text that is used only once, for names and for the start of an answer.
+/// A random text for temporary names and response markers.
 package enum Nonce {
   /// 16 random hexadecimal digits.
   package static func make() -> String { Hexadecimal.text(of: UInt64.random(in: .min ... .max)) }

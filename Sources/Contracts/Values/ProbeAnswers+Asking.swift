@@ -1,18 +1,18 @@
 internal import Glibc
 
-/// As whom a host was asked, and when. `id` and `date` would be two more programs; a look at one more folder costs nothing.
+/// The user that a host was surveyed as, and when. `id` and `date` would start two more programs; one more `stat` is
+/// free.
 extension ProbeAnswers {
-  /// A folder of the process that looks at it (proc(5)). It has that process's owner, and is made at the moment when
-  /// it is looked at.
+  /// A folder that belongs to whichever process looks at it (proc(5)), and is created at that moment.
   package static let askingFolder = "/proc/self/fd"
 
-  /// As whom the host was asked; nil: ``askingFolder`` was not asked for, or the host has no such folder.
+  /// The user that the host was surveyed as; nil if ``askingFolder`` was not probed or does not exist.
   package var login: FileOwner? {
     let folder = file(Self.askingFolder)
     return folder.kind == .folder ? folder.owner : nil
   }
 
-  /// When the host was asked, by its own clock, in seconds since 1970; nil: it did not say so.
+  /// When the host was surveyed, by its own clock, in seconds since 1970; nil if unknown.
   package var askedAt: Double? {
     let fields = file(Self.askingFolder).fingerprint.split(separator: "|", omittingEmptySubsequences: false)
     guard fields.count == 9 else { return nil }

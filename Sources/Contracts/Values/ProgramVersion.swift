@@ -1,4 +1,4 @@
-/// A program whose version is asked on hosts. Its answer is read here, for everyone who asks.
+/// A program whose version is probed on hosts, and the one parser of its output.
 public enum ProgramVersion: Sendable, Hashable {
   /// `etcd --version`: `etcd Version: 3.4.23`, and lines of its build.
   case etcd
@@ -42,8 +42,8 @@ extension ProbeAnswers {
     output(id).flatMap(program.version)
   }
 
-  /// Whether a command was ended because its time was up (timeout(1): 124, or 137 if it had to be killed). That says
-  /// nothing about the program, not even that it exists.
+  /// Whether a command timed out (timeout(1): 124, or 137 if it had to be killed). That says nothing about the program,
+  /// not even that it exists.
   public func ranOutOfTime(_ id: String) -> Bool {
     command(id).map { $0.status == 124 || $0.status == 137 } ?? false
   }

@@ -29,7 +29,7 @@ public struct RunFailure: Error, Sendable, Codable, Hashable {
   /// The faulty part of the configuration; nil: none, or it is not known.
   public var setting: PluginSetting?
 
-  /// Makes a failure.
+  /// Creates a failure.
   public init(host: String? = nil, code: String, what: String, why: String, fix: String = "") {
     self.host = host
     self.code = code

@@ -4,7 +4,7 @@ public struct SchemaObject: Sendable, Codable, Hashable {
   /// The keys it may have, in the order of the reference page.
   public var keys: [SchemaKey]
 
-  /// Makes a description.
+  /// Creates a description.
   public init(_ keys: [SchemaKey] = []) { self.keys = keys }
 
   /// The key of a name.
@@ -25,11 +25,11 @@ public struct SchemaKey: Sendable, Codable, Hashable {
   public var example: String?
   /// What it means, in full sentences.
   public var summary: String
-  /// Whether each text below it is a secret: read as ``SettingsValue/secret(_:)``, never printed, and told to come from
-  /// outside of the file (`${env:NAME}`, `${file:PATH}`).
+  /// Whether each text below it is a secret: read as ``SettingsValue/secret(_:)``, never printed, and expected to come
+  /// from outside the file (`${env:NAME}`, `${file:PATH}`).
   public var isSecret: Bool
 
-  /// Makes a key.
+  /// Creates a key.
   public init(
     _ name: String, _ type: SchemaType, required: Bool = false, default defaultText: String? = nil,
     example: String? = nil, secret: Bool = false, _ summary: String
@@ -49,7 +49,7 @@ public indirect enum SchemaType: Sendable, Codable, Hashable {
   /// Text; `form` says what kind (`IP address`, `path`), for messages and the reference page. The forms of
   /// ``TextForm`` are checked when the configuration is read; another one is only shown.
   case string(form: String)
-  /// Text, a number or a truth value, taken as text exactly as it is written: `4096`, `true`, `5s`.
+  /// Text, a number or a boolean, kept as text exactly as written: `4096`, `true`, `5s`.
   case scalar(form: String)
   /// One of these words.
   case oneOf([String])

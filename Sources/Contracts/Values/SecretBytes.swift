@@ -4,13 +4,13 @@ import Glibc
 ///
 /// `description` never shows them, and they are not `Codable`: a secret cannot end in a plan or a log by accident.
 ///
-/// `@unchecked Sendable` is proved by this: `storage` is set in the initializer, never reassigned, written only
-/// in `init` before the reference escapes and in `deinit` after the last one is gone; in between it is only read.
-/// `deinit` alone frees it, also when `init` throws: `self` is complete by then.
+/// `@unchecked Sendable` is safe: `storage` is set in the initializer, never reassigned, written only in `init` before
+/// the reference escapes and in `deinit` after the last one is gone; in between it is only read. `deinit` alone frees
+/// it, also when `init` throws: `self` is complete by then.
 public final class SecretBytes: @unchecked Sendable, CustomStringConvertible, CustomReflectable {
   private let storage: UnsafeMutableRawBufferPointer
 
-  /// Makes a secret by filling memory that contains nothing else.
+  /// Creates a secret by filling memory that contains nothing else.
   ///
   /// - Parameters:
   ///   - count: The number of bytes.
@@ -23,7 +23,7 @@ public final class SecretBytes: @unchecked Sendable, CustomStringConvertible, Cu
     try fill(storage)
   }
 
-  /// Copies bytes; the source is the caller's to wipe.
+  /// Copies bytes; the caller must wipe the source.
   public convenience init(_ bytes: some Collection<UInt8>) {
     self.init(count: bytes.count) { $0.copyBytes(from: bytes) }
   }
@@ -45,7 +45,7 @@ public final class SecretBytes: @unchecked Sendable, CustomStringConvertible, Cu
   /// The number of bytes.
   public var count: Int { storage.count }
 
-  /// Reads the bytes in place. What the body copies out is the body's to wipe.
+  /// Reads the bytes in place. The closure must wipe whatever it copies out.
   public func withBytes<Result, Failure: Error>(
     _ body: (UnsafeRawBufferPointer) throws(Failure) -> Result
   ) throws(Failure) -> Result {
@@ -68,7 +68,7 @@ public final class SecretBytes: @unchecked Sendable, CustomStringConvertible, Cu
 }
 
 extension [UInt8] {
-  /// Appends bytes among which keys may be: memory that the array outgrows is wiped.
+  /// Appends bytes that may contain keys, and wipes the memory that the array outgrows.
   package mutating func appendWiping(_ bytes: UnsafeRawBufferPointer) {
     let needed = count + bytes.count
     if needed > capacity {

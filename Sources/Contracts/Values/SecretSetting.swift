@@ -11,7 +11,7 @@ public struct SecretSetting: Sendable, Codable, Hashable, CustomStringConvertibl
 
   private enum CodingKeys: String, CodingKey { case source }
 
-  /// Makes a value.
+  /// Creates a value.
   public init(source: String, bytes: SecretBytes?) {
     self.source = source
     self.bytes = bytes

@@ -5,7 +5,7 @@
 package struct TCPSockets {
   private static let id = "core.sockets"
 
-  /// The question. Core and plugins ask the same one, so it runs once.
+  /// The probe. Core and plugins use the same one, so it runs once.
   package static let probe = Probe.command(
     id: id,
     HostCommand(

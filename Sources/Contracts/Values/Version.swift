@@ -7,7 +7,7 @@ public struct Version: Sendable, Hashable, Comparable, CustomStringConvertible {
   /// The third number.
   public var patch: Int
 
-  /// Makes a version from its numbers.
+  /// Creates a version from its numbers.
   public init(_ major: Int, _ minor: Int, _ patch: Int = 0) {
     self.major = major
     self.minor = minor

@@ -5,7 +5,7 @@ public struct EtcdSnapshot: Sendable, Codable, Hashable {
   /// The SHA-256 of the database file, lowercase hexadecimal. The file's last 32 bytes are the same checksum.
   public var sha256: String
 
-  /// Makes a value.
+  /// Creates a value.
   public init(bytes: Int64, sha256: String) {
     self.bytes = bytes
     self.sha256 = sha256

@@ -36,7 +36,7 @@ public struct SnapshotFault: Error, Sendable, Hashable {
   /// The reason, as a sentence without a full stop.
   public var why: String
 
-  /// Makes a fault.
+  /// Creates a fault.
   public init(why: String) { self.why = why }
 }
 

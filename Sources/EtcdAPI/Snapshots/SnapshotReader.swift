@@ -14,7 +14,7 @@ public final class SnapshotReader: Sendable {
 
   private let state = Mutex(State())
 
-  /// Makes a reader.
+  /// Creates a reader.
   public init() {}
 
   /// Takes the next piece.

@@ -13,7 +13,7 @@ package struct SnapshotRevisions {
   private var size: Int
   private let includesKeyless: Bool
 
-  /// Makes a reader for the second reading of a snapshot.
+  /// Creates a reader for the second reading of a snapshot.
   ///
   /// - Parameter includesKeyless: Whether to visit revisions that belong to no key too.
   package init(_ places: SnapshotKeyPages, includesKeyless: Bool = false) {

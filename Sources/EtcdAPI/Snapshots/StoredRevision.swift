@@ -9,7 +9,7 @@ package struct StoredRevision {
   package var revision: (main: Int64, sub: Int64)
   /// Whether the key was deleted.
   package var isDeletion: Bool
-  /// Whether the key was to end with a lease.
+  /// Whether the key had a lease.
   package var hasLease = false
   /// The entry as the bucket has it.
   let entry: LeafElements.Element

@@ -9,7 +9,7 @@ public struct EtcdAlarm: Sendable, Codable, Hashable {
     /// A kind that this program does not know.
     case other(String)
 
-    /// Makes a kind from etcd's name.
+    /// Creates a kind from etcd's name.
     public init(rawValue: String) {
       switch rawValue {
       case "NOSPACE": self = .noSpace
@@ -33,7 +33,7 @@ public struct EtcdAlarm: Sendable, Codable, Hashable {
   /// The member that raised it; nil if the answer names none.
   public var memberID: EtcdID?
 
-  /// Makes an alarm.
+  /// Creates an alarm.
   public init(_ kind: Kind, memberID: EtcdID?) {
     self.kind = kind
     self.memberID = memberID

@@ -15,6 +15,6 @@ public struct EtcdCredentials: Sendable {
     self.authority = authority
   }
 
-  /// Nothing to show, and no CA to trust.
+  /// No client certificate, and no trusted CA.
   public static var none: EtcdCredentials { EtcdCredentials(certificate: [], key: SecretBytes([]), authority: []) }
 }

@@ -1,5 +1,5 @@
-/// Which right this program lacks in etcd's own authentication (`etcdctl auth enable`). With authentication on, the
-/// CN of the client certificate names a user, and managing a cluster needs the role `root` (etcd `auth/store.go`,
+/// The permission that this program lacks in etcd's own authentication (`etcdctl auth enable`). With authentication on,
+/// the CN of the client certificate names a user, and managing a cluster needs the role `root` (etcd `auth/store.go`,
 /// `AuthInfoFromTLS` and `IsAdminPermitted`).
 public struct EtcdDenial: Sendable, Codable, Hashable {
   /// What is missing.
@@ -19,7 +19,7 @@ public struct EtcdDenial: Sendable, Codable, Hashable {
   /// What to do about it, as commands for a host of the cluster.
   public var fix: String
 
-  /// Makes a value.
+  /// Creates a value.
   public init(_ lack: Lack, user: String) {
     self.lack = lack
     self.user = user

@@ -4,7 +4,7 @@ public struct EtcdError: Error, Sendable, Codable, Hashable, CustomStringConvert
   public enum Code: String, Sendable, Codable, Hashable, CaseIterable {
     /// No connection: nothing listens, no route, or the transport could not open a stream.
     case unreachable
-    /// The connection ended while something was under way.
+    /// The connection ended while something was in progress.
     case connectionLost = "connection-lost"
     /// No answer in time.
     case timedOut = "timed-out"
@@ -28,7 +28,7 @@ public struct EtcdError: Error, Sendable, Codable, Hashable, CustomStringConvert
     case credentialUnusable = "credential-unusable"
     /// TLS failed in another way.
     case tlsFailed = "tls-failed"
-    /// etcd refused; ``EtcdError/refusal`` has its own words.
+    /// etcd refused; ``EtcdError/refusal`` has its message.
     case refused
     /// The server is not etcd, or an etcd that does not have this call.
     case notEtcd = "not-etcd"
@@ -50,14 +50,14 @@ public struct EtcdError: Error, Sendable, Codable, Hashable, CustomStringConvert
   public var why: String
   /// What the user can do about it; empty if there is nothing to say.
   public var fix: String
-  /// etcd's own words, if it refused.
+  /// etcd's message, if it refused.
   public var refusal: EtcdRefusal?
   /// Whether a requested change may have been made although no answer says so: check the state before asking again.
   public var mayHaveHappened: Bool
   /// The right that is missing in etcd's authentication, if that is why the member refused.
   public var denial: EtcdDenial?
 
-  /// Makes an error.
+  /// Creates an error.
   public init(
     _ code: Code, member: String, call: String, why: String, fix: String = "", refusal: EtcdRefusal? = nil,
     mayHaveHappened: Bool = false
@@ -71,7 +71,7 @@ public struct EtcdError: Error, Sendable, Codable, Hashable, CustomStringConvert
     self.mayHaveHappened = mayHaveHappened
   }
 
-  /// Whether the same call may succeed later without anyone doing anything.
+  /// Whether a retry may succeed without any intervention.
   public var isRetryable: Bool {
     switch code {
     case .unreachable, .connectionLost, .timedOut: true
@@ -89,7 +89,8 @@ extension EtcdRefusal {
   /// requests, a learner that is not yet in sync, members that have not been connected for long enough (etcd
   /// `rpctypes/error.go`).
   public var isPassing: Bool {
-    // 4 deadline exceeded, 8 resource exhausted, 14 unavailable; NOSPACE is resource exhausted too and does not pass.
+    // 4 deadline exceeded, 8 resource exhausted, 14 unavailable; NOSPACE is resource exhausted too and is not
+    // transient.
     switch code {
     case 4, 14: true
     case 8: !message.contains("database space exceeded")

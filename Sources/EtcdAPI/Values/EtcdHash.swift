@@ -10,7 +10,7 @@ public struct EtcdHash: Sendable, Codable, Hashable {
   /// database file (`Hash`), which differs between healthy members and after a restart (etcd#7359).
   public var compactRevision: Int64?
 
-  /// Makes a hash.
+  /// Creates a hash.
   public init(memberID: EtcdID, hash: UInt32, revision: Int64, compactRevision: Int64?) {
     self.memberID = memberID
     self.hash = hash

@@ -1,10 +1,10 @@
-/// The id of a cluster or a member: 64 bits, written as etcdctl writes it, in lower-case hexadecimal without leading
+/// The id of a cluster or a member: 64 bits, written as etcdctl writes it, in lowercase hexadecimal without leading
 /// zeros (`8e9e05c52164694d`). etcd's JSON gateway writes the same number in decimal.
 public struct EtcdID: Sendable, Hashable, Comparable, CustomStringConvertible {
   /// The number; 0 is not an id.
   public let value: UInt64
 
-  /// Makes an id from its number; nil for 0, by which etcd says "none".
+  /// Creates an id from its number; nil for 0, by which etcd says "none".
   public init?(_ value: UInt64) {
     guard value != 0 else { return nil }
     self.value = value

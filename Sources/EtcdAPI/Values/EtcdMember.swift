@@ -11,7 +11,7 @@ public struct EtcdMember: Sendable, Codable, Hashable {
   /// Whether it has no vote.
   public var isLearner: Bool
 
-  /// Makes a member.
+  /// Creates a member.
   public init(id: EtcdID, name: String, peerURLs: [String], clientURLs: [String] = [], isLearner: Bool = false) {
     self.id = id
     self.name = name
@@ -38,7 +38,7 @@ public struct EtcdAnswerHeader: Sendable, Codable, Hashable {
   /// The raft term.
   public var raftTerm: UInt64
 
-  /// Makes a header.
+  /// Creates a header.
   public init(clusterID: EtcdID, memberID: EtcdID, revision: Int64 = 0, raftTerm: UInt64 = 0) {
     self.clusterID = clusterID
     self.memberID = memberID
@@ -54,7 +54,7 @@ public struct EtcdMemberList: Sendable, Codable, Hashable {
   /// The members, by id.
   public var members: [EtcdMember]
 
-  /// Makes a list; the members are sorted by id.
+  /// Creates a list; the members are sorted by id.
   public init(header: EtcdAnswerHeader, members: [EtcdMember]) {
     self.header = header
     self.members = members.sorted { $0.id < $1.id }

@@ -33,7 +33,7 @@ public struct EtcdMemberStatus: Sendable, Codable, Hashable {
   /// the cluster's version after a while: a downgrade continues when all members have the older one.
   public var storageVersion: String?
 
-  /// Makes a status.
+  /// Creates a status.
   public init(
     memberID: EtcdID, clusterID: EtcdID, leaderID: EtcdID?, version: String, databaseSize: Int64 = 0,
     databaseSizeInUse: Int64 = 0, databaseQuota: Int64? = nil, revision: Int64 = 0, raftTerm: UInt64 = 0,

@@ -28,6 +28,6 @@ public struct EtcdMetrics: Sendable, Codable, Hashable {
   /// `etcd_server_proposals_pending`.
   public var proposalsPending: Int64?
 
-  /// Makes a value without any.
+  /// Creates a value without any.
   public init() {}
 }

@@ -1,6 +1,6 @@
 /// Whether a member can serve, according to its own answer.
 public enum MemberHealth: Sendable, Codable, Hashable {
-  /// It answered a read that needs a quorum, and there is no alarm.
+  /// It answered a linearizable read, and there is no alarm.
   case healthy
   /// It answered, and it cannot serve; the reason in words.
   case unhealthy(String)
@@ -44,7 +44,7 @@ public struct MemberObservation: Sendable, Codable, Hashable {
   /// Why its client endpoint does not answer, if that is known and is not about its health.
   public var silence: String?
 
-  /// Makes an observation.
+  /// Creates an observation.
   public init(
     host: String, peerURL: String, clientURL: String, health: MemberHealth, memberList: EtcdMemberList? = nil,
     status: EtcdMemberStatus? = nil, alarms: [EtcdAlarm]? = nil, metrics: EtcdMetrics? = nil, hash: EtcdHash? = nil
@@ -60,7 +60,7 @@ public struct MemberObservation: Sendable, Codable, Hashable {
     self.hash = hash
   }
 
-  /// Makes an observation of a configured host.
+  /// Creates an observation of a configured host.
   public init(
     of host: HostSpec, health: MemberHealth, memberList: EtcdMemberList? = nil, status: EtcdMemberStatus? = nil,
     alarms: [EtcdAlarm]? = nil, metrics: EtcdMetrics? = nil, hash: EtcdHash? = nil
@@ -85,7 +85,7 @@ public struct ClusterObservation: Sendable, Codable, Hashable {
   /// One observation per host, in the configuration's order.
   public var members: [MemberObservation]
 
-  /// Makes an observation.
+  /// Creates an observation.
   public init(members: [MemberObservation]) { self.members = members }
 
   /// The observation of a host.

@@ -2,9 +2,9 @@ public import QuorateContracts
 public import QuoratePluginMessages
 internal import Synchronization
 
-/// A plugin in this process, by `dlopen`. Its crash is this process's; a hang costs a thread, not more.
+/// A plugin in this process, loaded with `dlopen`. If it crashes, so does this process; a hang costs only a thread.
 public final class InProcessCarrier: PluginCarrier {
-  /// Who the plugin says it is.
+  /// The identity that the plugin reports.
   public let identity: PluginIdentity
   private let instance: PluginInstance
   private let pending: PendingCalls
@@ -14,10 +14,10 @@ public final class InProcessCarrier: PluginCarrier {
   ///
   /// - Parameters:
   ///   - path: The library's file.
-  ///   - kind: What it is to be.
+  ///   - kind: The kind to run it as.
   ///   - hostVersion: The version of Quorate.
   ///   - secrets: The source of secrets that the plugin asks for; nil: there are none.
-  ///   - log: Takes what the plugin writes for people, on any thread.
+  ///   - log: Receives the plugin's log lines, on any thread.
   public static func start(
     library path: String, kind: PluginKind, hostVersion: String, secrets: (any SecretSource)? = nil,
     log: @escaping @Sendable (PluginLogLine) -> Void
@@ -29,10 +29,10 @@ public final class InProcessCarrier: PluginCarrier {
   ///
   /// - Parameters:
   ///   - file: The library.
-  ///   - kind: What it is to be.
+  ///   - kind: The kind to run it as.
   ///   - hostVersion: The version of Quorate.
   ///   - secrets: The source of secrets that the plugin asks for; nil: there are none.
-  ///   - log: Takes what the plugin writes for people, on any thread.
+  ///   - log: Receives the plugin's log lines, on any thread.
   public static func start(
     _ file: PluginFile, kind: PluginKind, hostVersion: String, secrets: (any SecretSource)? = nil,
     log: @escaping @Sendable (PluginLogLine) -> Void
@@ -68,7 +68,7 @@ public final class InProcessCarrier: PluginCarrier {
     }
   }
 
-  /// Puts a question to the plugin.
+  /// Calls a function of the plugin.
   public func call(
     _ function: String, _ message: PluginMessage, deadline: Duration?
   ) async throws(PluginFault) -> CarriedReply {
@@ -80,15 +80,15 @@ public final class InProcessCarrier: PluginCarrier {
         end: {}))
   }
 
-  /// Asks the plugin nothing more.
+  /// Fails all calls.
   public func end(_ fault: PluginFault) { pending.end(fault, call: 0) }
 
-  /// Ends the instance, once; one with a call under way stays, as nothing can stop it, and one that takes more than two
-  /// seconds to end is not waited for.
+  /// Destroys the instance, once. An instance with a call in progress stays, because nothing can stop it. Waits at most
+  /// five seconds.
   public func close() async {
     guard !isClosed.exchange(true, ordering: .relaxed) else { return }
     pending.end(PluginFault(plugin: identity.id, .closed))
-    // Not of the task that closes: one that is cancelled waits all the same.
+    // In its own task, so that a cancelled caller still waits.
     await Task { [instance] in
       let (over, signal) = AsyncStream.makeStream(of: Void.self)
       let isStarted = DetachedThread.start { instance.destroy { signal.finish() } }

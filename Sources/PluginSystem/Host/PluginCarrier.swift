@@ -3,40 +3,39 @@ public import QuoratePluginMessages
 
 /// How a plugin is reached: in this process, in a child, by an executable. All carry the same messages.
 ///
-/// A carrier holds one instance of a plugin. After a fault it stays at fault: nothing more is sent to a plugin that
-/// broke a rule.
+/// A carrier holds one instance of a plugin. A fault is final: nothing more is sent to a plugin that broke a rule.
 public protocol PluginCarrier: Sendable {
-  /// Who the plugin says it is.
+  /// The identity that the plugin reports.
   var identity: PluginIdentity { get }
   /// Whether the plugin may start programs; if it may not, the kernel answers its attempts with "Operation not
   /// permitted".
   var mayStartPrograms: Bool { get }
 
-  /// Puts a question to the plugin. Calls may overlap.
+  /// Calls a function of the plugin. Calls may overlap.
   ///
   /// If the task is cancelled, the plugin is told so, and has five seconds to stop.
   ///
   /// - Parameters:
-  ///   - function: The name of the question.
-  ///   - message: The question.
+  ///   - function: The function's name.
+  ///   - message: The request.
   ///   - deadline: How long to wait for the plugin; nil: forever. Paused while a secret is asked for.
-  /// - Returns: What the plugin answered, whether it is what was asked for or why not.
-  /// - Throws: ``PluginFault`` if it did not answer as it must.
+  /// - Returns: The plugin's reply: a result or an error.
+  /// - Throws: ``PluginFault`` if it broke the protocol.
   func call(
     _ function: String, _ message: PluginMessage, deadline: Duration?
   ) async throws(PluginFault) -> CarriedReply
 
-  /// Asks the plugin nothing more, and ends it if it has a process: its answer was not a valid one.
+  /// Fails all calls, and kills the plugin if it has a process. For use after an invalid reply.
   ///
   /// - Parameter fault: The fault reported from now on.
   func end(_ fault: PluginFault)
 
-  /// Ends the instance. Calls that are under way end with ``PluginFault/Kind/closed``.
+  /// Ends the instance. Calls that are in progress end with ``PluginFault/Kind/closed``.
   func close() async
 }
 
 extension PluginCarrier {
-  /// Nothing keeps a plugin from it that has no process of its own.
+  /// Nothing restricts a plugin that has no process of its own.
   public var mayStartPrograms: Bool { true }
 }
 
@@ -50,7 +49,7 @@ public struct CarriedReply: Sendable {
     case failed = 1
     /// The plugin stopped because the call was cancelled.
     case cancelled = 2
-    /// The plugin does not know what it was asked.
+    /// The plugin does not have the function.
     case unknownFunction = 3
   }
 
@@ -59,14 +58,14 @@ public struct CarriedReply: Sendable {
   /// The message.
   public var message: PluginMessage
 
-  /// Makes a reply.
+  /// Creates a reply.
   public init(status: Status, message: PluginMessage = PluginMessage()) {
     self.status = status
     self.message = message
   }
 }
 
-/// Who a plugin says it is: `quorate_descriptor`, checked.
+/// The identity that a plugin reports: its validated `quorate_descriptor`.
 public struct PluginIdentity: Sendable, Codable, Hashable {
   /// Its name in the configuration.
   public var id: String
@@ -83,7 +82,7 @@ public struct PluginIdentity: Sendable, Codable, Hashable {
   /// The ABI that it was made for: its minor number.
   public var abiMinor: Int
 
-  /// Makes a value.
+  /// Creates a value.
   public init(
     id: String, version: String, summary: String, lowestHost: String?, kinds: [PluginKind], abiMajor: Int, abiMinor: Int
   ) {
@@ -97,9 +96,9 @@ public struct PluginIdentity: Sendable, Codable, Hashable {
   }
 }
 
-/// A line that a plugin wrote for people.
+/// A log line from a plugin.
 public struct PluginLogLine: Sendable, Hashable {
-  /// How much it matters.
+  /// Its severity.
   public enum Level: UInt32, Sendable {
     /// For the plugin's author.
     case debug = 0
@@ -109,14 +108,14 @@ public struct PluginLogLine: Sendable, Hashable {
     case warning = 2
   }
 
-  /// How much it matters.
+  /// Its severity.
   public var level: Level
-  /// Whether it says how far a call has come.
+  /// Whether it reports a call's progress.
   public var isProgress: Bool
   /// The line, without control characters.
   public var text: String
 
-  /// Makes a line of what a plugin wrote.
+  /// Creates a line of what a plugin wrote.
   init(level: UInt32, isProgress: Bool, bytes: some Collection<UInt8>) {
     self.level = Level(rawValue: level) ?? .info
     self.isProgress = isProgress

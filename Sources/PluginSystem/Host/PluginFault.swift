@@ -1,19 +1,19 @@
 public import QuorateContracts
 internal import QuoratePluginMessages
 
-/// What a plugin from outside did that it must not, or did not do that it must.
+/// A failure of an external plugin to load or to follow the protocol.
 ///
-/// Never what a plugin says itself: that is a ``QuorateCore/PluginError`` of its own words.
+/// An error that the plugin reports itself is a ``QuorateCore/PluginError`` instead.
 public struct PluginFault: Error, Sendable, Codable, Hashable {
   /// What it did.
   public enum Kind: Sendable, Codable, Hashable {
-    /// The library cannot be loaded; the dynamic linker's words.
+    /// The library cannot be loaded; the dynamic linker's message.
     case notLoadable(why: String)
     /// It does not have the entry `quorate_plugin`, or the entry returns nothing.
     case noEntry
-    /// Its descriptor is not what it must be: each field that is not.
+    /// Its descriptor has these invalid fields.
     case incompatible([FieldMismatch])
-    /// It says other things of itself than its manifest does: each field.
+    /// These fields differ from its manifest.
     case unlikeManifest([FieldMismatch])
     /// It may not be loaded.
     case refused(why: String, fix: String)
@@ -21,31 +21,31 @@ public struct PluginFault: Error, Sendable, Codable, Hashable {
     case notStarted(why: String)
     /// A signal ended its process; its name without `SIG`.
     case crashed(signal: String)
-    /// It crashed as it had used up its memory.
+    /// It ran out of memory.
     case outOfMemory
     /// It ended its process itself.
     case exited(status: Int32)
-    /// It did not answer in time; `stopped`: it was ended, as one in the process of quorate cannot be.
+    /// It timed out. `stopped`: it was killed, which is not possible in Quorate's own process.
     case deadline(milliseconds: UInt64, stopped: Bool)
     /// What it answered cannot be read.
     case garbage(why: String)
-    /// What it answered is more than is taken.
+    /// Its reply exceeds a limit.
     case tooLarge(what: String, limit: Int)
-    /// The plugin cannot be asked this question. Nothing was sent, and the plugin goes on.
+    /// The request cannot be sent. The plugin keeps running.
     case notAsked(why: String)
-    /// Its process could not take the descriptors of a question: it may have no more files open.
+    /// Its process has too many open files to receive a request's descriptors.
     case noDescriptors
-    /// This process may have no more files open, and could not take the descriptors of an answer.
+    /// This process has too many open files to receive a reply's descriptors.
     case noDescriptorsHere
     /// It answered one call twice.
     case repliedTwice
     /// It answered a call that was never made.
     case repliedUnasked
-    /// The call was cancelled; `stopped`: the plugin stopped, or was made to.
+    /// The call was cancelled. `stopped`: the plugin stopped or was killed.
     case cancelled(stopped: Bool)
     /// It has no such function.
     case unknownFunction
-    /// It was ended before, or together with, something that went wrong: in the same plugin, by another call.
+    /// The plugin was stopped because of an earlier or concurrent fault in another call.
     indirect case ended(because: PluginFault)
     /// It was closed.
     case closed
@@ -54,7 +54,7 @@ public struct PluginFault: Error, Sendable, Codable, Hashable {
     public static var noThreads: Kind { .notStarted(why: "the system allows no more threads") }
   }
 
-  /// Which plugin: its id, or the name of its library before it told.
+  /// The plugin's id, or the name of its library until it has identified itself.
   public var plugin: String
   /// In which call (`issuer.issue`), or ``loading``; nil: between calls.
   public var call: String?
@@ -74,7 +74,7 @@ public struct PluginFault: Error, Sendable, Codable, Hashable {
   /// The question that an executable is asked while it is loaded.
   private static let describing = PluginFunction<HostDescription, PluginDescription>.describe.name
 
-  /// Makes a fault.
+  /// Creates a fault.
   public init(plugin: String, call: String? = nil, _ kind: Kind, said: String? = nil) {
     self.plugin = plugin
     self.call = call
@@ -90,14 +90,14 @@ public struct PluginFault: Error, Sendable, Codable, Hashable {
     }
   }
 
-  /// Makes the fault of a process that has ended.
+  /// Creates the fault of a process that has ended.
   init(plugin: String, _ kind: Kind, said: String?, mayStartPrograms: Bool) {
     self.init(plugin: plugin, kind, said: said)
     if !mayStartPrograms, let said, ForbiddenProgram.isBlamed(in: said) { lacksPrograms = true }
   }
 }
 
-/// What a plugin says that wanted to start a program and may not: the kernel's words, or those of a shell.
+/// Recognizes the messages of the kernel and of shells when a plugin starts a program without permission.
 enum ForbiddenProgram {
   /// What its author, or the user, can do about it.
   static let fix = "if it starts programs, its manifest must allow that: `mayStartPrograms: true`"
@@ -109,7 +109,7 @@ enum ForbiddenProgram {
   }
 }
 
-/// A field of a descriptor that is not what it must be.
+/// An invalid field of a descriptor.
 public struct FieldMismatch: Sendable, Codable, Hashable {
   /// Its name in quorate_plugin.h.
   public var field: String
@@ -118,7 +118,7 @@ public struct FieldMismatch: Sendable, Codable, Hashable {
   /// What is there.
   public var found: String
 
-  /// Makes a value.
+  /// Creates a value.
   public init(_ field: String, expected: String, found: String) {
     self.field = field
     self.expected = expected
@@ -186,7 +186,7 @@ extension PluginFault: CustomStringConvertible {
       "allow more with `limits: {memoryMiB: …}` in its manifest; if that only delays the problem, " + Self.report
     case .cancelled, .closed: ""
     case .ended(let fault): fault.fix
-    // To be loaded, and to say who it is, a plugin has a time that no manifest changes.
+    // No manifest changes the timeout for loading and identifying a plugin.
     case .deadline where call == Self.loading || call == Self.describing:
       "check what the plugin waits for, then run the same command again"
     case .deadline:
@@ -196,7 +196,7 @@ extension PluginFault: CustomStringConvertible {
     }
   }
 
-  /// The fault as the contracts of Core tell it.
+  /// The fault as a ``PluginError``.
   public var pluginError: PluginError { PluginError(plugin: plugin, why: description, fix: fix) }
 
   private static func time(_ milliseconds: UInt64) -> String {

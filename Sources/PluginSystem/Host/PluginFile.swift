@@ -10,7 +10,7 @@ public struct PluginFile: Sendable {
   /// The plugin's name until it has given its own; the last part of the path if it is unknown.
   public var name: String
 
-  /// Makes a value.
+  /// Creates a value.
   public init(path: String, descriptor: OwnedDescriptor? = nil, name: String? = nil) {
     self.path = path
     self.descriptor = descriptor

@@ -16,7 +16,7 @@ enum PluginLimits {
   static let logLine = Int(QUORATE_LIMIT_LOG_LINE)
   /// Lines of the log of one instance; what comes after them is dropped.
   static let logLines = 10_000
-  /// Different secrets that one instance may ask for; for what comes after them there is none.
+  /// Distinct secrets that one instance may request; further requests get none.
   static let questions = 256
   /// Questions of an executable that are not answered yet, or whose answers it has not read.
   static let openQuestions = 10_000
@@ -25,7 +25,7 @@ enum PluginLimits {
 }
 
 extension PluginMessage {
-  /// What of it is more than a plugin is given, in a sentence without a full stop; nil: nothing.
+  /// Which limit it exceeds, in a sentence without a full stop; nil: none.
   var excess: String? {
     if body.count > PluginLimits.message {
       return "the question has \(body.count) bytes, and at most \(PluginLimits.message) are sent"

@@ -3,7 +3,7 @@ public import QuorateContracts
 internal import QuoratePluginMessages
 internal import Synchronization
 
-/// Makes a library of Swift a plugin that Quorate can load. One line does it, at the top level of any file:
+/// Turns a Swift library into a plugin that Quorate can load. It takes one line, at the top level of any file:
 ///
 /// ```swift
 /// @_cdecl("quorate_plugin") public func entry() -> UnsafeRawPointer { exportedPlugin(MyIssuer.registration) }
@@ -22,12 +22,12 @@ public func exportedPlugin(_ registration: PluginRegistration, lowestHost: Strin
   }
 }
 
-/// The plugins of this image, for good.
+/// The plugins of this library, never freed. Static because the ABI returns the same table on every call.
 private let exported = Mutex<[String: ExportedPlugin]>([:])
 
-/// A registration as the tables of C.
+/// A registration as C tables.
 ///
-/// `@unchecked Sendable` is proved by this: the tables are written in `init` only, before anybody else can know where they are,
+/// `@unchecked Sendable` is safe: the tables are written in `init` only, before anybody else can know where they are,
 /// and neither they nor this object is ever freed: `exported` keeps it.
 private final class ExportedPlugin: @unchecked Sendable {
   let registration: PluginRegistration

@@ -1,10 +1,10 @@
 internal import QuorateContracts
 internal import QuoratePluginMessages
 
-/// Answers one question.
+/// Handles one call.
 typealias Handler = @Sendable (PluginMessage) async throws(Failure) -> PluginMessage
 
-/// What an issuer answers. Another kind of plugin is another list like this.
+/// An issuer's handlers. Each kind of plugin has such a list.
 func issuerHandlers(_ issuer: any CertIssuer, _ id: String) -> [String: Handler] {
   if let approval = issuer as? ApprovalAlone {
     return table([
@@ -17,7 +17,7 @@ func issuerHandlers(_ issuer: any CertIssuer, _ id: String) -> [String: Handler]
   ])
 }
 
-/// What a service manager answers.
+/// A service manager's handlers.
 func serviceManagerHandlers(_ manager: any ServiceManager, _ id: String) -> [String: Handler] {
   if let change = manager as? ServiceChange {
     return table([
@@ -34,7 +34,7 @@ func serviceManagerHandlers(_ manager: any ServiceManager, _ id: String) -> [Str
   ])
 }
 
-/// What a manifest writer answers.
+/// A manifest writer's handlers.
 func manifestWriterHandlers(_ writer: any ManifestWriter, _ id: String) -> [String: Handler] {
   if let change = writer as? ManifestChange {
     return table([
@@ -51,12 +51,12 @@ func manifestWriterHandlers(_ writer: any ManifestWriter, _ id: String) -> [Stri
   ])
 }
 
-/// What a transport answers.
+/// A transport's handlers.
 func transportHandlers(_ transport: any Transport, _ id: String) -> [String: Handler] {
   table([
     transportHandler(.transportOpen, id) { question throws(TransportError) in try await transport.open(question) },
     transportHandler(.transportRun, id) { question throws(TransportError) in
-      // Its descriptors are open for as long as `question` is there.
+      // The request's descriptors stay open only while `question` is alive.
       let input = question.input.map { part in
         switch part {
         case .bytes(let bytes): InputPart.bytes(bytes)
@@ -87,12 +87,12 @@ func transportHandlers(_ transport: any Transport, _ id: String) -> [String: Han
   ])
 }
 
-/// What a store for snapshots answers.
+/// A snapshot store's handlers.
 func snapshotStoreHandlers(_ store: any SnapshotStore, _ id: String) -> [String: Handler] {
   table([
     storeHandler(.snapshotStoreList, id) { _ throws(SnapshotStoreError) in StoredFileList(try await store.list()) },
     storeHandler(.snapshotStorePut, id) { question throws(SnapshotStoreError) in
-      // Its descriptor is open for as long as `question` is there.
+      // The request's descriptor stays open only while `question` is alive.
       let content = PutRequest.Content.descriptor(question.content.number, count: question.bytes)
       let file = try await store.put(PutRequest(name: question.name, content: content))
       return withExtendedLifetime(question) { PutAnswer(file) }
@@ -112,7 +112,7 @@ private func table(_ handlers: [(String, Handler)]) -> [String: Handler] {
   Dictionary(handlers, uniquingKeysWith: { first, _ in first })
 }
 
-/// A requirement of a contract as the answer to a question.
+/// Wraps a contract's method in a handler.
 private func handler<Question, Answer>(
   _ function: PluginFunction<Question, Answer>, _ id: String,
   _ body: @escaping @Sendable (Question) async throws(PluginError) -> Answer
@@ -132,7 +132,7 @@ private func transportHandler<Question, Answer>(
   }
 }
 
-/// Likewise of a store for snapshots.
+/// The same for a snapshot store.
 private func storeHandler<Question, Answer>(
   _ function: PluginFunction<Question, Answer>, _ id: String,
   _ body: @escaping @Sendable (Question) async throws(SnapshotStoreError) -> Answer
@@ -156,7 +156,7 @@ private func answering<Question, Answer>(
 }
 
 extension PluginMessage {
-  /// Reads a question.
+  /// Decodes a request.
   func question<Value: MessageValue>(_ function: String, of plugin: String) throws(Failure) -> Value {
     do throws(MessageFault) { return try value() } catch {
       throw Failure(
@@ -166,7 +166,7 @@ extension PluginMessage {
     }
   }
 
-  /// Writes an answer.
+  /// Encodes a response.
   static func answer(_ value: some MessageValue, of plugin: String) throws(Failure) -> PluginMessage {
     do throws(MessageFault) { return try PluginMessage(value) } catch {
       throw Failure(PluginError(plugin: plugin, why: "the answer \(error.why)"))

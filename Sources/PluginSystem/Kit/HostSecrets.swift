@@ -1,11 +1,11 @@
 internal import QuorateContracts
 
-/// Passwords and passphrases, by way of the host: it alone has a terminal.
+/// Asks the host for passwords and passphrases: only the host has a terminal.
 struct HostSecrets: SecretSource {
   let host: HostFunctions
 
   func secret(_ request: SecretRequest) async -> SecretBytes? {
-    // It blocks while someone is typing.
+    // Blocks while the user types.
     await DetachedThread.value { [host] in host.secret(request) } ?? nil
   }
 }

@@ -2,16 +2,16 @@ internal import CPluginABI
 internal import QuorateContracts
 internal import QuoratePluginMessages
 
-/// A question, copied out of the host's memory: the function that it came by returns while it is worked on.
+/// A request, copied out of the host's memory: the C function that delivered it returns before it is handled.
 struct IncomingCall: Sendable {
-  /// The one that the present task answers; 0: none.
+  /// The call that the current task handles; 0: none.
   @TaskLocal static var current: UInt64 = 0
 
   let id: UInt64
   let function: String
   let message: PluginMessage
 
-  /// Copies a question.
+  /// Copies a request.
   init(_ start: UnsafePointer<quorate_call>) {
     let call = copied(start, quorate_call())
     id = call.id
@@ -32,8 +32,8 @@ struct IncomingCall: Sendable {
 
 /// The host's functions (`quorate_host`).
 ///
-/// `@unchecked Sendable` is proved by this: it is a copy that is never written. The host's functions may be called on any
-/// thread from `create` until `destroy` has returned (quorate_plugin.h, THREADS); `context`, the only other pointer that is
+/// `@unchecked Sendable` is safe: it is a copy that is never written. The host's functions may be called on any thread
+/// from `create` until `destroy` has returned (quorate_plugin.h, THREADS); `context`, the only other pointer that is
 /// used, is for them.
 struct HostFunctions: @unchecked Sendable {
   private let host: quorate_host
@@ -55,7 +55,7 @@ struct HostFunctions: @unchecked Sendable {
     reply.status = status
     reply.secret_count = UInt32(secrets.count)
     reply.descriptor_count = UInt32(descriptors.count)
-    // The secrets stay where they are while `message` does.
+    // The secrets' memory stays valid while `message` is alive.
     withExtendedLifetime(message) {
       message.body.withUnsafeBufferPointer { body in
         secrets.withUnsafeBufferPointer { secrets in
@@ -73,7 +73,7 @@ struct HostFunctions: @unchecked Sendable {
   /// Asks for a secret. Blocks until someone has typed it; nil if there is no way to get it.
   func secret(_ request: SecretRequest) -> SecretBytes? {
     guard let ask = host.secret else { return nil }
-    // The taker is called at most once, before `ask` returns.
+    // The callback is called at most once, before `ask` returns.
     final class Taken { var secret: SecretBytes? }
     let taken = Taken()
     let subject = Array(request.subject.utf8)
@@ -92,14 +92,14 @@ struct HostFunctions: @unchecked Sendable {
     return taken.secret
   }
 
-  /// Says how far the call has come that the present task answers.
+  /// Reports the progress of the call that the current task handles.
   func progress(_ line: String) {
     Array(line.utf8).withUnsafeBufferPointer {
       host.progress?(host.context, IncomingCall.current, quorate_bytes(data: $0.baseAddress, count: $0.count))
     }
   }
 
-  /// Says something for people.
+  /// Writes a log line.
   func log(_ line: String) {
     Array(line.utf8).withUnsafeBufferPointer {
       host.log?(host.context, 0, QUORATE_LOG_INFO, quorate_bytes(data: $0.baseAddress, count: $0.count))
@@ -107,7 +107,7 @@ struct HostFunctions: @unchecked Sendable {
   }
 }
 
-/// What the other side has of a struct that begins with its size; what it lacks stays zero.
+/// Copies a struct that begins with its size. Fields that the other side's version lacks stay zero.
 private func copied<Struct>(_ start: UnsafePointer<Struct>, _ zero: Struct) -> Struct {
   var target = zero
   let size = Int(UnsafeRawPointer(start).loadUnaligned(as: UInt32.self))

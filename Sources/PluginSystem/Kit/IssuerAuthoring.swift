@@ -1,6 +1,7 @@
 public import QuorateContracts
 
-/// Makes an issuer in a library of Swift a plugin that Quorate can load. One line does it, at the top level of any file:
+/// Exports an issuer from a Swift library, as a plugin that Quorate can load. One line does it, at the top level of any
+/// file:
 ///
 /// ```swift
 /// @_cdecl("quorate_plugin") public func entry() -> UnsafeRawPointer { exportedIssuer("mine", version: "1.0.0") { _, _ in MyIssuer() } }

@@ -1,7 +1,7 @@
 public import QuorateContracts
 
-/// Makes a service manager in a library of Swift a plugin that Quorate can load, as ``exportedIssuer(_:version:summary:lowestHost:make:)``
-/// does it with an issuer.
+/// Exports a service manager from a Swift library, as ``exportedIssuer(_:version:summary:lowestHost:make:)`` exports an
+/// issuer.
 public func exportedServiceManager(
   _ id: String, version: String, summary: String = "", lowestHost: String? = nil,
   make: @escaping @Sendable (SettingsValue, PluginContext) throws(PluginError) -> any ServiceManager
@@ -13,7 +13,7 @@ public func exportedServiceManager(
       make: .serviceManager(make)), lowestHost: lowestHost)
 }
 
-/// Makes a manifest writer in a library of Swift a plugin that Quorate can load, likewise.
+/// Exports a manifest writer from a Swift library in the same way.
 public func exportedManifestWriter(
   _ id: String, version: String, summary: String = "", lowestHost: String? = nil,
   make: @escaping @Sendable (SettingsValue, PluginContext) throws(PluginError) -> any ManifestWriter

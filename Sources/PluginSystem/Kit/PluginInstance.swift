@@ -3,7 +3,7 @@ internal import QuorateContracts
 internal import QuoratePluginMessages
 internal import Synchronization
 
-/// One instance of an exported plugin: what it is asked runs as a task.
+/// One instance of an exported plugin. Each call runs as a task.
 final class PluginInstance: Sendable {
   private let registration: PluginRegistration
   private let host: HostFunctions
@@ -11,7 +11,7 @@ final class PluginInstance: Sendable {
 
   private struct Work {
     var tasks: [UInt64: Task<Void, Never>] = [:]
-    /// Calls that were cancelled on one thread while they were begun on another.
+    /// Calls that one thread cancelled while another was still starting them.
     var cancelledEarly: Set<UInt64> = []
   }
 
@@ -22,10 +22,10 @@ final class PluginInstance: Sendable {
     self.host = host
   }
 
-  /// Begins to work on a question.
+  /// Starts handling a request.
   func start(_ call: IncomingCall) {
     work.withLock { work in
-      // What it removes at its end is there by then: it waits for this lock.
+      // The task removes this entry when it ends. It needs this lock to do so, so the entry exists by then.
       let task = Task { [self] in
         let (status, message) = await IncomingCall.$current.withValue(call.id) { await answer(call) }
         self.work.withLock { _ = $0.tasks.removeValue(forKey: call.id) }
@@ -36,11 +36,11 @@ final class PluginInstance: Sendable {
     }
   }
 
-  /// A call is no longer waited for.
+  /// Cancels a call.
   func cancel(_ call: UInt64) {
     work.withLock { work in
       if let task = work.tasks[call] { return task.cancel() }
-      // Most of these are over already; their numbers do not come again.
+      // Most of these calls have already ended, and call numbers are never reused.
       if work.cancelledEarly.count >= 1024 { work.cancelledEarly = [] }
       work.cancelledEarly.insert(call)
     }
@@ -56,7 +56,7 @@ final class PluginInstance: Sendable {
     }
   }
 
-  /// What answers a question; nil: nothing does.
+  /// The handler for a request; nil if there is none.
   private func handler(of function: String) -> Handler? {
     let configure = PluginFunction<PluginSetup, NoAnswer>.configure.name
     guard function == configure else { return handlers.withLock { $0 }?[function] }
@@ -69,7 +69,7 @@ final class PluginInstance: Sendable {
     }
   }
 
-  /// Makes the plugin, and lists what it answers.
+  /// Creates the plugin and its handlers.
   private func make(_ setup: PluginSetup) throws(PluginError) -> [String: Handler] {
     let context = PluginContext(
       baseFolder: setup.baseFolder, secrets: HostSecrets(host: host), log: { [host] in host.log($0) },

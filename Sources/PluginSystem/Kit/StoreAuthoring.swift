@@ -1,7 +1,7 @@
 public import QuorateContracts
 
-/// Makes a store for snapshots in a library of Swift a plugin that Quorate can load, as ``exportedIssuer(_:version:summary:lowestHost:make:)``
-/// does it with an issuer.
+/// Exports a snapshot store from a Swift library, as ``exportedIssuer(_:version:summary:lowestHost:make:)`` exports an
+/// issuer.
 public func exportedSnapshotStore(
   _ id: String, version: String, summary: String = "", lowestHost: String? = nil,
   make: @escaping @Sendable (SettingsValue, PluginContext) throws(PluginError) -> any SnapshotStore

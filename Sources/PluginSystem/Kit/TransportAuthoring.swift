@@ -1,7 +1,7 @@
 public import QuorateContracts
 
-/// Makes a transport in a library of Swift a plugin that Quorate can load, as ``exportedIssuer(_:version:summary:lowestHost:make:)``
-/// does it with an issuer.
+/// Exports a transport from a Swift library, as ``exportedIssuer(_:version:summary:lowestHost:make:)`` exports an
+/// issuer.
 public func exportedTransport(
   _ id: String, version: String, summary: String = "", lowestHost: String? = nil,
   make: @escaping @Sendable (SettingsValue, PluginContext) throws(PluginError) -> any Transport

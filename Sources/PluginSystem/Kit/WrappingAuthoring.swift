@@ -71,14 +71,14 @@ extension DesiredFile {
   }
 }
 
-/// What its manifest lacks.
+/// The error for a plugin whose manifest lacks `wraps`.
 private func notWrapping(_ id: String, _ example: String) -> PluginError {
   PluginError(
     plugin: id, why: "it changes what a bundled plugin answers, but its manifest names none",
     fix: "add `wraps: \(example)` to its manifest")
 }
 
-/// A change alone; without the manifest writer that it changes it describes nothing.
+/// A wrapper without the manifest writer that it wraps. It describes nothing.
 struct ManifestChange: ManifestWriter {
   let id: String
   let settings: SettingsValue
@@ -97,7 +97,7 @@ struct ManifestChange: ManifestWriter {
   }
 }
 
-/// Likewise, of a service manager.
+/// The same for a service manager.
 struct ServiceChange: ServiceManager {
   let id: String
   let settings: SettingsValue
@@ -116,7 +116,7 @@ struct ServiceChange: ServiceManager {
   }
 }
 
-/// An approval alone; without an issuer it issues nothing.
+/// An approver without the issuer that it wraps. It issues nothing.
 struct ApprovalAlone: CertIssuer {
   let id: String
   let settings: SettingsValue

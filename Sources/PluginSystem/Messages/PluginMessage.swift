@@ -10,7 +10,7 @@ public struct PluginMessage: Sendable {
   /// The descriptors that it refers to by `{"$descriptor": N}`.
   public var descriptors: [OwnedDescriptor]
 
-  /// Makes a message.
+  /// Creates a message.
   public init(body: [UInt8] = [], secrets: [SecretBytes] = [], descriptors: [OwnedDescriptor] = []) {
     self.body = body
     self.secrets = secrets

@@ -36,7 +36,7 @@ public struct PluginTemplate: Sendable {
   private let language: Language
   private let kit: String
 
-  /// Makes a template.
+  /// Creates a template.
   ///
   /// - Parameters:
   ///   - name: The plugin's name.
@@ -183,7 +183,7 @@ public struct PluginTemplate: Sendable {
         kinds: [issuer]
         \(file)
         abi: 1.0
-        \(special)# What may stand under `with:`:
+        \(special)# The settings under `with:`:
         # settings:
         #   url: {type: url, required: true, summary: Where the CA is.}
         #   token: {type: text, secret: true, summary: What lets in.}
@@ -272,7 +272,7 @@ public struct PluginTemplate: Sendable {
         ```
 
         To use it, name this folder by `--plugin-dir`, or copy `\(name).yaml` and `\(product)` to
-        `~/.config/quorate/plugins.d`; in the configuration stands `\(kind.key): {plugin: \(name)}`.
+        `~/.config/quorate/plugins.d`; select it with `\(kind.key): {plugin: \(name)}`.
 
         """)
   }

@@ -3,19 +3,19 @@ internal import QuoratePluginHost
 internal import QuoratePluginMessages
 
 extension PluginTrial {
-  /// A question of the kind that cannot be answered without its contents, by its name.
+  /// The name of a function of this kind that has required arguments.
   var mainFunction: String {
     switch kind {
     case .certIssuer: wrapped == nil ? "issuer.issue" : "issuer.approve"
     case .transport: "transport.open"
-    // One that changes another's answers may have no probes of its own.
+    // A wrapper may have no probes of its own.
     case .serviceManager: wrapped == nil ? "serviceManager.probes" : "serviceManager.service"
     case .manifestWriter: wrapped == nil ? "manifestWriter.probes" : "manifestWriter.manifest"
     case .snapshotStore: "snapshotStore.get"
     }
   }
 
-  /// Does something with an instance that was started and configured.
+  /// Runs a check on a started and configured instance.
   func withInstance(
     _ title: String, _ body: (any PluginCarrier) async throws -> TrialCheck
   ) async -> TrialCheck {
@@ -37,25 +37,25 @@ extension PluginTrial {
 
   private static func message(_ text: String) -> PluginMessage { PluginMessage(body: Array(text.utf8)) }
 
-  /// A function that it does not know.
+  /// Calls an unknown function.
   @Sendable func unknownFunction() async -> TrialCheck {
-    await withInstance("it says of a function that it does not know it") { carrier in
-      let title = "it says of a function that it does not know it"
+    await withInstance("it rejects an unknown function") { carrier in
+      let title = "it rejects an unknown function"
       let reply = try await carrier.call(
         "\(kind.rawValue).trial", Self.message(#"{"version":1}"#), deadline: min(deadline, .seconds(30)))
       guard reply.status != .unknownFunction else { return .passed(title) }
       return .failed(
         title, ["it answers `\(kind.rawValue).trial` with the status \(reply.status.rawValue)"],
-        fix: "answer what you do not know with QUORATE_STATUS_UNKNOWN_FUNCTION: later versions of quorate ask more")
+        fix: "answer unknown functions with QUORATE_STATUS_UNKNOWN_FUNCTION: later versions have more functions")
     }
   }
 
-  /// Questions that must be refused, whatever the kind: of another version, without what must be there, and no JSON.
+  /// Sends requests that every kind must refuse: another version, missing fields, invalid JSON.
   @Sendable func wrongQuestions() async -> TrialCheck {
-    let title = "it refuses a question that it cannot read, and goes on"
+    let title = "it rejects malformed requests and keeps running"
     return await withInstance(title) { carrier in
       var notes: [String] = []
-      // All of them are JSON: quorate itself sends nothing else.
+      // All of them are JSON, because Quorate never sends anything else.
       let deep = String(repeating: "[", count: 400) + String(repeating: "]", count: 400)
       let questions = [
         ("a message of version 2", #"{"version":2}"#), ("a version that is a text", #"{"version":"1"}"#),
@@ -81,7 +81,7 @@ extension PluginTrial {
     }
   }
 
-  /// A thousand calls that overlap.
+  /// Makes a thousand concurrent calls.
   @Sendable func manyCalls() async -> TrialCheck {
     let title = "1,000 calls at once are each answered once"
     return await withInstance(title) { carrier in
@@ -99,7 +99,7 @@ extension PluginTrial {
       guard let first = faults.first else { return .passed(title) }
       return .failed(
         title, ["\(faults.count) of them were not: \(first)"],
-        fix: "calls to one instance overlap, each on a thread of its own: guard what they share")
+        fix: "calls to one instance run concurrently on different threads: protect shared state")
     }
   }
 }

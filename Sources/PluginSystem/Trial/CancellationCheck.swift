@@ -7,7 +7,7 @@ internal import QuorateTesting
 extension PluginTrial {
   /// Calls that a run would make, cancelled while the plugin works on them.
   @Sendable func cancelAtOnce() async -> TrialCheck {
-    let title = "a call that is cancelled at once ends, and the next one is answered"
+    let title = "it ends a cancelled call and answers the next one"
     let box = CarrierBox()
     let remote = remote(in: box)
     var check: TrialCheck
@@ -25,8 +25,8 @@ extension PluginTrial {
   private static let stopping =
     "reply to a cancelled call within five seconds: QUORATE_STATUS_CANCELLED, or what there is"
 
-  /// Puts the questions side by side, and cancels all that are not answered when the first one is: by then the plugin
-  /// has them. Again, until some were not answered before.
+  /// Sends the requests concurrently, and cancels the rest when the first is answered: by then the plugin has received
+  /// them. Repeats until at least one call was really cancelled.
   private func cancel(
     _ questions: [TrialQuestion], _ carrier: any PluginCarrier, _ title: String
   ) async throws -> TrialCheck {
@@ -51,7 +51,7 @@ extension PluginTrial {
         guard case .cancelled = fault.kind else { throw fault }
         cancelled += 1
       }
-      // A plugin that did not stop is not there any more.
+      // A plugin that did not stop has been killed.
       guard let next = questions.first else { break }
       _ = try await carrier.call(next.function, next.message, deadline: deadline)
     }
@@ -63,14 +63,14 @@ extension PluginTrial {
     return "it did not answer a cancelled call within five seconds, and was ended"
   }
 
-  /// Questions that a run would put to the plugin, a small one first. Starts it.
+  /// Requests that a run would send to the plugin, a small one first. Starts the plugin.
   private func questions(_ remote: RemotePlugin) async throws -> [TrialQuestion] {
     switch kind {
     case .certIssuer:
       let batch = try await smallBatch(asIssuer(remote))
       let one = IssueBatch(authority: batch.authority, requests: Array(batch.requests.prefix(1)))
       if wrapped != nil {
-        // Its first question starts it.
+        // The first request starts it.
         _ = try await asIssuer(remote).issue(one)
         func question(_ batch: IssueBatch) throws(MessageFault) -> TrialQuestion {
           let certificate = AuthorityMaterial(certificate: batch.authority.certificate)
@@ -80,8 +80,8 @@ extension PluginTrial {
         return [try question(one), all, all, all]
       }
       let all = try TrialQuestion(.issuerIssue, batch)
-      // An issuer that works on one call after the other answers a cancelled one when its turn comes. If it is so
-      // slow that its author asks for few requests, one call has to wait, not three.
+      // A serial issuer answers a cancelled call only when it reaches it. If it is so slow that its author limits the
+      // requests, queue one call, not three.
       let waiting = smallBatchSize == 1 ? 1 : 3
       return [try TrialQuestion(.issuerIssue, one)] + [TrialQuestion](repeating: all, count: waiting)
     case .serviceManager:
@@ -110,7 +110,7 @@ extension PluginTrial {
     case .snapshotStore:
       let store = RemoteSnapshotStore(remote)
       let name = try await Self.started(store)
-      // Nothing ever comes out of it, and it does not end either.
+      // This pipe never has data and never ends.
       var ends: [Int32] = [-1, -1]
       guard pipe(&ends) == 0 else { throw MessageFault("no descriptors are left") }
       let (read, write) = (OwnedDescriptor(owning: ends[0]), OwnedDescriptor(owning: ends[1]))
@@ -126,11 +126,11 @@ extension PluginTrial {
   }
 }
 
-/// A question as it goes over the boundary.
+/// A request as it is sent to the plugin.
 private struct TrialQuestion: Sendable {
   let function: String
   let message: PluginMessage
-  /// What must stay open while it is asked.
+  /// What must stay open during the call.
   let kept: OwnedDescriptor?
 
   init<Question, Answer>(

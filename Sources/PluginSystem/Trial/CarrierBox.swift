@@ -10,7 +10,7 @@ final class CarrierBox: Sendable {
   /// The carrier; nil: none was started.
   var value: (any PluginCarrier)? { carrier.withLock { $0 } }
 
-  /// The process that the plugin has for itself; nil if it has none.
+  /// The plugin's own process; nil if it runs in this one.
   var process: Int32? {
     carrier.withLock { carrier in
       switch carrier {

@@ -3,18 +3,18 @@ internal import QuoratePluginHost
 internal import QuorateTesting
 
 extension PluginTrial {
-  /// What is tried of an issuer.
+  /// The checks for an issuer.
   var issuerChecks: [@Sendable () async -> TrialCheck] { [issuerSuite, issuerWithoutAuthority, largeBatch] }
 
-  private static let suiteTitle = "it keeps what every issuer must keep"
+  private static let suiteTitle = "it conforms to the issuer contract"
 
-  /// The suite, with a CA that exists.
+  /// Runs the suite with an existing CA.
   @Sendable private func issuerSuite() async -> TrialCheck {
     guard let authority else {
       return .skipped(Self.suiteTitle, "it keeps its own CA: tried without one that is given")
     }
     let remote = remote
-    let check = await Self.suite(Self.suiteTitle + ", with a CA that it is given") {
+    let check = await Self.suite(Self.suiteTitle + ", with a given CA") {
       try await CertIssuerConformance(
         asIssuer(remote), toolkit: toolkit, now: now, existing: authority, clientOrganization: clientOrganization
       ).sending(atMost: requestCount).violations()
@@ -23,7 +23,7 @@ extension PluginTrial {
     return check
   }
 
-  /// The suite, if the issuer makes or has a CA.
+  /// Runs the suite if the issuer creates or has its own CA.
   @Sendable private func issuerWithoutAuthority() async -> TrialCheck {
     let remote = remote
     let issuer = asIssuer(remote)
@@ -44,24 +44,24 @@ extension PluginTrial {
     return check
   }
 
-  /// What a CA for the trial looks like.
+  /// The profile of the test CA.
   var profile: AuthorityProfile {
     AuthorityProfile(
       commonName: "trial-ca", commonNameIsSAN: true, keyAlgorithm: .ecdsaP256, notBefore: now.advanced(bySeconds: -300),
       notAfter: now.advanced(bySeconds: 87_600 * 3600))
   }
 
-  /// The CA that there is: the one that is given, or the issuer's own.
+  /// The CA to use: the given one, or the issuer's own.
   func authority(of issuer: any CertIssuer) async throws(PluginError) -> AuthorityMaterial {
     let reply = try await issuer.authority(AuthorityRequest(existing: authority, profile: profile))
     return AuthorityMaterial(
       certificate: reply.material.certificate, key: reply.material.key ?? authority?.key)
   }
 
-  /// How long the large batch may take where nobody says how many requests it has.
+  /// How long the large batch may take if its size is not given.
   private static let batchTime = Duration.seconds(60)
 
-  /// A thousand requests in one question; fewer where the issuer is slow, as one is that asks a server for each.
+  /// Sends a thousand requests in one batch, or fewer to a slow issuer, such as one that calls a server for each.
   @Sendable private func largeBatch() async -> TrialCheck {
     let remote = remote
     defer { Task { await remote.close() } }
@@ -98,7 +98,7 @@ extension PluginTrial {
     count == 1 ? "a request is answered once" : "\(count.grouped) requests at once are each answered once"
   }
 
-  /// How many requests an issuer answers in a minute, or in half of the time that it has.
+  /// How many requests an issuer answers in a minute, or in half of its deadline.
   ///
   /// - Parameters:
   ///   - time: How long it took for a few.
@@ -111,13 +111,13 @@ extension PluginTrial {
 
   /// Requests for members that do not exist. They share a few keys, which costs less time.
   ///
-  /// - Parameter authority: The CA; a certificate lies within its time, as in a run.
+  /// - Parameter authority: The CA; certificates stay within its validity period, as in a run.
   func requests(_ count: Int, from authority: AuthorityMaterial) async throws(PluginError) -> [IssueRequest] {
     let profile = CertificateProfile(
       commonName: "trial", dnsNames: ["localhost", "trial"], addresses: [.loopbackV4, .loopbackV6], isServer: true,
       isClient: true, keyAlgorithm: .ecdsaP256)
     let pairs = try await toolkit.makeKeys(for: [CertificateProfile](repeating: profile, count: min(count, 8)))
-    // One that cannot be read is another check's matter.
+    // Another check reports an unreadable CA.
     let parsed = try? toolkit.parse(certificate: authority.certificate)
     let (start, end) = (now.advanced(bySeconds: -300), now.advanced(bySeconds: 8_760 * 3600))
     return (0..<count).map { index in
@@ -127,13 +127,13 @@ extension PluginTrial {
     }
   }
 
-  /// A batch of a few requests, as a question that is worth repeating.
+  /// A small batch to send repeatedly.
   func smallBatch(_ issuer: any CertIssuer) async throws(PluginError) -> IssueBatch {
     let authority = try await authority(of: issuer)
     return IssueBatch(authority: authority, requests: try await requests(smallBatchSize, from: authority))
   }
 
-  /// How many requests a question has that is repeated: a tenth of what the author allows, at most eight.
+  /// The size of the repeated batch: a tenth of the author's limit, at most eight.
   var smallBatchSize: Int { requestCount.map { max(1, min(8, $0 / 10)) } ?? 8 }
 }
 

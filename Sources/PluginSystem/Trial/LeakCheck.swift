@@ -5,12 +5,12 @@ internal import QuoratePluginMessages
 internal import QuorateTesting
 
 extension PluginTrial {
-  private static let leakTitle = "it keeps no memory and no open files of calls that are over"
+  private static let leakTitle = "it leaks no memory and no file descriptors"
 
-  /// After how many rounds something that grew in each is a leak.
+  /// Growth in this many consecutive rounds counts as a leak.
   private static let rounds = 8
 
-  /// Rounds of calls, until there was one in which nothing grew.
+  /// Runs rounds of calls until a round shows no growth.
   @Sendable func leaks() async -> TrialCheck {
     if kind == .transport, host == nil { return withoutHost(Self.leakTitle) }
     let box = CarrierBox()
@@ -19,7 +19,7 @@ extension PluginTrial {
     do {
       let ask = try await question(remote)
       let time = try await ContinuousClock().measure { try await ask() }
-      // A plugin that takes long for each is asked less often: ten seconds a round.
+      // A slow plugin gets fewer calls: a round takes ten seconds.
       let most = kind == .certIssuer ? requestCount.map { $0 / smallBatchSize } ?? 150 : 150
       let calls = max(10, min(150, most, Int(Duration.seconds(10) / max(time, .microseconds(1)))))
       var usages: [ProcessUsage] = []
@@ -39,12 +39,12 @@ extension PluginTrial {
     return check
   }
 
-  /// A question of the kind, to be asked again and again.
+  /// A request of this kind to send repeatedly.
   private func question(_ remote: RemotePlugin) async throws -> () async throws -> Void {
     switch kind {
     case .certIssuer:
       let batch = try await smallBatch(asIssuer(remote))
-      // A new one each time: an approval is not asked for twice in a run.
+      // A new request each time: a run never asks twice for the same approval.
       return { _ = try await asIssuer(remote).issue(batch) }
     case .serviceManager, .manifestWriter:
       guard let member = MemberFixture.member() else { return {} }
@@ -64,11 +64,12 @@ extension PluginTrial {
     }
   }
 
-  /// What a program with a garbage collector may take before the first collection, in bytes: few calls never come to it.
+  /// How many bytes a garbage-collected program may allocate before its first collection, which a few calls never
+  /// trigger.
   private static let uncollected = 16 << 20
 
-  /// What grew in every round, a sentence each. An allocator takes some more now and then, for each thread by itself; what is
-  /// kept of each call never stops growing.
+  /// What grew in every round, one sentence each. An allocator grows now and then, per thread; a leak per call never
+  /// stops growing.
   private static func growth(_ usages: [ProcessUsage], calls: Int) -> [String] {
     var found: [String] = []
     let growth = zip(usages, usages.dropFirst()).map { $1.bytes - $0.bytes }
@@ -77,7 +78,7 @@ extension PluginTrial {
       found.append("its memory grows by about \((growth.last ?? 0) / calls / 1024) KiB with every call")
     }
     let files = usages.compactMap(\.files)
-    // It may come to the number that it may have open before the last round.
+    // It may reach its limit of open files before the last round.
     if files.count == usages.count, let first = files.first, let last = files.last, last - first >= max(8, calls / 2) {
       found.append("it has \(last) files open, more with every call")
     }
@@ -91,17 +92,17 @@ extension PluginTrial {
         leakTitle, notes,
         fix: "free what a call used once it is over; run the plugin under valgrind or with -fsanitize=address")
     }
-    // The process of a library can be looked into by root alone, as it may hold secrets.
+    // Only root can inspect a library's process, because it may hold secrets.
     let uncounted = usages.contains { $0.files == nil } ? ["open files were not counted: only root can see them"] : []
     return .passed(leakTitle, ["\(calls * usages.count) calls, \((usages.last?.bytes ?? 0) >> 20) MiB"] + uncounted)
   }
 }
 
-/// How much a process has.
+/// A process's resource usage.
 struct ProcessUsage {
-  /// Bytes of memory that are its own and present.
+  /// Its private resident memory, in bytes.
   let bytes: Int
-  /// Open descriptors; nil if only root may know.
+  /// Its open descriptors; nil if only root can count them.
   let files: Int?
 
   init?(process: Int32) {
@@ -121,21 +122,20 @@ struct ProcessUsage {
 }
 
 extension ProcessUsage {
-  /// The most memory that a process has had so far, in bytes; nil: it is gone.
+  /// A process's peak memory, in bytes; nil if it has exited.
   static func peak(process: Int32) -> Int? {
     let line = KernelFile.text("/proc/\(process)/status")?.split(separator: "\n").first { $0.hasPrefix("VmHWM:") }
     return line.flatMap { Int($0.filter(\.isNumber)) }.map { $0 << 10 }
   }
 }
 
-/// Files of the kernel, which say that they are empty until they are read.
+/// Files in `/proc`, which report a size of 0.
 private enum KernelFile {
   static func text(_ path: String) -> String? {
     let descriptor = open(path, O_RDONLY | O_CLOEXEC)
     guard descriptor >= 0 else { return nil }
     defer { close(descriptor) }
-    var bytes = [UInt8](repeating: 0, count: 4096)
-    let count = read(descriptor, &bytes, bytes.count)
-    return count > 0 ? String(decoding: bytes[..<count], as: UTF8.self) : nil
+    guard let bytes = FileDescriptors.read(4096, from: descriptor), !bytes.isEmpty else { return nil }
+    return String(decoding: bytes, as: UTF8.self)
   }
 }

@@ -3,10 +3,10 @@ public import QuoratePluginHost
 internal import QuoratePluginMessages
 internal import QuorateTesting
 
-/// Everything that a plugin from outside must stand, as one of its kinds: the conformance suite of the kind, which the
-/// bundled plugins pass too, and the hard cases of the boundary.
+/// The checks that an external plugin must pass as one of its kinds: that kind's conformance suite, which the bundled
+/// plugins pass too, and the edge cases of the plugin protocol.
 public struct PluginTrial: Sendable {
-  /// Starts an instance, each time a new one.
+  /// Starts a new instance.
   public typealias Start = @Sendable () async throws(PluginFault) -> any PluginCarrier
 
   let name: String
@@ -24,22 +24,22 @@ public struct PluginTrial: Sendable {
   /// How many requests an issuer is sent at once; nil: as many as it answers in a minute, at most 1,000.
   let requestCount: Int?
   private let preparation: String
-  /// Settings that must be there and are not.
+  /// Required settings that are missing.
   private let missingSettings: [String]
   private let parts: Set<TrialPart>
   /// The bundled plugin that it wraps; nil: none.
   let wrapped: WrappedPlugin?
-  /// What an issuer said when it was asked for its CA before everything else; nil: it was not asked yet.
+  /// The issuer's answer to the initial request for its CA; nil if it has not been asked yet.
   private var namedAuthority: Result<AuthorityMaterial, PluginError>?
   let start: Start
 
-  /// Makes a trial.
+  /// Creates a trial.
   ///
   /// - Parameters:
   ///   - name: The plugin's name.
-  ///   - kind: What it is tried as.
+  ///   - kind: The kind to test it as.
   ///   - settings: What is under `with:`.
-  ///   - baseFolder: Where relative paths in it start from.
+  ///   - baseFolder: The base of relative paths in the settings.
   ///   - deadline: How long it may take for one answer.
   ///   - toolkit: Makes keys and requests, and checks certificates.
   ///   - now: The present moment, as the toolkit has it.
@@ -77,9 +77,9 @@ public struct PluginTrial: Sendable {
     self.start = start
   }
 
-  /// Carries it out.
+  /// Runs the checks.
   ///
-  /// - Parameter report: Takes each check when it is done.
+  /// - Parameter report: Receives each check's result.
   /// - Returns: Whether nothing failed.
   public func run(report: (TrialCheck) -> Void) async -> Bool {
     var isFine = true
@@ -87,9 +87,9 @@ public struct PluginTrial: Sendable {
       if check.outcome == .failed { isFine = false }
       report(check)
     }
-    let title = "it is loaded, takes its configuration, and ends when it is told to"
+    let title = "it loads, accepts its configuration, and shuts down"
     if !missingSettings.isEmpty {
-      // It would say so in its own words, or in none, and every check would end by it.
+      // Otherwise every check would fail on this, with the plugin's own message or with none.
       let names = missingSettings.map { "`\($0)`" }.joined(separator: ", ")
       take(
         .failed(
@@ -113,7 +113,7 @@ public struct PluginTrial: Sendable {
     if let refusal { take(refusal) }
     for (part, check) in boundary where parts.contains(part) { take(await check()) }
     guard refusal == nil else {
-      take(.skipped("it issues as every issuer must", "that needs its CA, which is not asked for again"))
+      take(.skipped("it conforms to the issuer contract", "that needs its CA, which is not asked for again"))
       return isFine
     }
     for (part, check) in contract where parts.contains(part) { take(await check()) }
@@ -121,9 +121,8 @@ public struct PluginTrial: Sendable {
     return isFine
   }
 
-  /// Asks an issuer for its CA, once; nil: it names one, or is not an issuer. Each check has a
-  /// process of its own: a PIN or a
-  /// password that is wrong would be given by each of them, and what takes it may lock itself.
+  /// Asks an issuer for its CA, once; nil if it names one or is not an issuer. Each check starts its own process, so
+  /// each would submit a wrong PIN or password, and the token or account could lock.
   private func refusedAuthority() async -> TrialCheck? {
     guard kind == .certIssuer else { return nil }
     var answer = namedAuthority
@@ -146,7 +145,7 @@ public struct PluginTrial: Sendable {
     [(.unknown, unknownFunction), (.refusals, wrongQuestions), (.calls, manyCalls)]
   }
 
-  /// What is asked of one kind. A transport's cancelled calls are a part of its suite.
+  /// The checks for one kind. A transport's suite already covers cancellation.
   private var contract: [Check] {
     let common: [Check] = [(.cancel, cancelAtOnce), (.time, slowAnswer)]
     return switch kind {
@@ -160,7 +159,7 @@ public struct PluginTrial: Sendable {
 
   @Sendable private func serviceManagerSuite() async -> TrialCheck {
     let remote = remote
-    let check = await Self.suite("it keeps what every service manager must keep") {
+    let check = await Self.suite("it conforms to the service manager contract") {
       try await ServiceManagerConformance(asServiceManager(remote), nonsense: 20).violations()
     }
     await remote.close()
@@ -169,17 +168,17 @@ public struct PluginTrial: Sendable {
 
   @Sendable private func manifestWriterSuite() async -> TrialCheck {
     let remote = remote
-    let check = await Self.suite("it keeps what every manifest writer must keep") {
+    let check = await Self.suite("it conforms to the manifest writer contract") {
       try await ManifestWriterConformance(asManifestWriter(remote), nonsense: 20).violations()
     }
     await remote.close()
     return check
   }
 
-  /// The plugin as the contracts see it, in an instance of its own.
+  /// A new instance of the plugin behind its contract.
   var remote: RemotePlugin { remote(in: CarrierBox()) }
 
-  /// Likewise, and its carrier in a box once it was asked something.
+  /// The same, and a box that holds its carrier after the first call.
   func remote(in box: CarrierBox) -> RemotePlugin {
     RemotePlugin(
       name: name, setup: PluginSetup(kind: kind, settings: settings, baseFolder: baseFolder), deadline: deadline
@@ -190,15 +189,15 @@ public struct PluginTrial: Sendable {
     }
   }
 
-  /// The trial of an issuer of which nobody says whether it keeps the CA's key: the issuer itself is asked. One that
-  /// names a CA which it was not given, and did not make, has its own, and is given none.
+  /// The trial for an issuer that may or may not keep the CA's key: the issuer itself is asked. If it names a CA that
+  /// it was not given and did not create, that CA is its own, and it is given none.
   public func askedForAuthority() async -> PluginTrial {
     let remote = remote
     let issuer = asIssuer(remote)
     let reply = try? await issuer.authority(AuthorityRequest(existing: nil, profile: profile))
     var trial = self
     if let reply, !reply.isNew, !reply.material.certificate.isEmpty { trial.authority = nil }
-    // By the same process, which knows whether it was let in.
+    // Ask the same process, which knows whether its login succeeded.
     trial.namedAuthority = await trial.askForAuthority(issuer)
     await remote.close()
     return trial
@@ -217,7 +216,7 @@ public struct PluginTrial: Sendable {
     } catch { return .failed(title, ["\(error)"], fix: fix) }
   }
 
-  /// Configures an instance; nil: it took it.
+  /// Configures an instance; nil if it accepted the settings.
   func configure(_ carrier: any PluginCarrier) async -> TrialCheck? {
     let setup = PluginSetup(kind: kind, settings: settings, baseFolder: baseFolder)
     do {
@@ -232,7 +231,7 @@ public struct PluginTrial: Sendable {
         if own.isEmpty {
           prepared("give it the settings that it needs: -f with a configuration that names it")
         } else {
-          // A setting is written in a configuration.
+          // Settings come from a configuration.
           failure?.setting == nil ? own : prepared(own)
         }
       return .failed("", [why + (failure?.setting.map { " (\($0))" } ?? "")], fix: fix)
@@ -241,7 +240,7 @@ public struct PluginTrial: Sendable {
     }
   }
 
-  /// What an author does by a configuration, with what comes before it.
+  /// Tells the author how to pass a configuration.
   func prepared(_ fix: String) -> String { preparation.isEmpty ? fix : "\(preparation); then \(fix)" }
 
   private func ended(_ carrier: any PluginCarrier, _ title: String) async -> TrialCheck {

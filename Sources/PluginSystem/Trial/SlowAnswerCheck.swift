@@ -3,7 +3,7 @@ internal import QuoratePluginHost
 internal import QuorateTesting
 
 extension PluginTrial {
-  /// The longest that it takes for what a first run asks, against the time that it has.
+  /// Measures its slowest answer to the requests of a first run against its deadline.
   @Sendable func slowAnswer() async -> TrialCheck {
     let remote = remote
     let check: TrialCheck
@@ -14,7 +14,7 @@ extension PluginTrial {
     return check
   }
 
-  /// What is said of a plugin whose slowest answer took that long.
+  /// The result for a plugin whose slowest answer took this long.
   func judged(slowest: Duration) -> TrialCheck {
     let took = "\(slowest.words) of \(deadline.words)"
     // Another machine, or a busy one, takes twice as long.
@@ -25,7 +25,7 @@ extension PluginTrial {
         fix: "answer faster, several requests at a time, or say more under `limits: {answer: …}` in the manifest")
   }
 
-  private static let slowAnswerTitle = "its slowest answer comes in time"
+  private static let slowAnswerTitle = "it answers within its deadline"
 
   private func slowestAnswer(_ remote: RemotePlugin) async throws -> Duration {
     var slowest = Duration.zero
@@ -35,10 +35,10 @@ extension PluginTrial {
     switch kind {
     case .certIssuer:
       let issuer = asIssuer(remote)
-      // Starts it, which has a limit of its own.
+      // Starts it; startup has its own timeout.
       let authority = try await authority(of: issuer)
       try await ask { _ = try await self.authority(of: issuer) }
-      // Those of three members.
+      // The requests for three members.
       let requests = try await requests(min(12, requestCount ?? 12), from: authority)
       try await ask { _ = try await issuer.issue(IssueBatch(authority: authority, requests: requests)) }
     case .serviceManager:

@@ -5,24 +5,24 @@ internal import QuoratePluginMessages
 internal import QuorateTesting
 
 extension PluginTrial {
-  /// The longest that one check of a snapshot store may take: it may be far away.
+  /// The timeout of one check of a snapshot store, which may be remote.
   private static let longestStoreCheck = Duration.seconds(900)
-  /// The size of a file that goes through a store, and how much of it the store may hold at once, in bytes.
+  /// The size of the large test file, and how much of it the store may buffer, in bytes.
   private static let (largeFileSize, heldAtOnce) = (160 << 20, 100 << 20)
 
-  /// What a store does wrong.
+  /// A store's violations of its contract.
   private struct Violations: Error { let found: [String] }
 
-  /// The suite, with files that it deletes again.
+  /// Runs the suite, which deletes its files afterwards.
   @Sendable func snapshotStoreSuite() async -> TrialCheck {
-    await withStore("it keeps what every snapshot store must keep") { store, _ in
+    await withStore("it conforms to the snapshot store contract") { store, _ in
       await SnapshotStoreConformance(store).violations()
     }
   }
 
-  /// A file of zeros, which nobody has to keep on this side.
+  /// A file of zeros, which this side does not have to keep in memory.
   @Sendable func largeFile() async -> TrialCheck {
-    await withStore("a large file goes through it in pieces, and is not kept in memory") { store, box in
+    await withStore("it streams a large file without buffering it") { store, box in
       let (zeros, nothing) = (try Self.opened("/dev/zero", O_RDONLY), try Self.opened("/dev/null", O_WRONLY))
       let name = try await Self.started(store)
       let before = box.process.flatMap { ProcessUsage.peak(process: $0) }
@@ -47,9 +47,9 @@ extension PluginTrial {
     }
   }
 
-  /// Tries a store in an instance of its own.
+  /// Tests a store in an instance of its own.
   ///
-  /// - Parameter body: Says what it does wrong.
+  /// - Parameter body: Returns the violations.
   private func withStore(
     _ title: String, _ body: @escaping @Sendable (RemoteSnapshotStore, CarrierBox) async throws -> [String]
   ) async -> TrialCheck {
@@ -72,7 +72,7 @@ extension PluginTrial {
     return OwnedDescriptor(owning: number)
   }
 
-  /// Puts a small file into a store, and deletes it: a store may be made by its first file.
+  /// Writes and deletes a small file, because the first write may create the store.
   ///
   /// - Returns: The name, which nothing has.
   static func started(_ store: RemoteSnapshotStore) async throws(SnapshotStoreError) -> String {

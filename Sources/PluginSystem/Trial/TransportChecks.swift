@@ -11,16 +11,15 @@ extension PluginTrial {
       fix: prepared("name a configuration with -f; its first host is used, and nothing is changed there"))
   }
 
-  /// How many bytes go through the transport where it must not keep them: enough to tell, and not too many for a slow
-  /// line.
+  /// How many bytes the streaming check sends: enough to detect buffering, and not too many for a slow link.
   private static let largeCount = 50_000_000
 
-  /// The longest that one check of the suite may take: one that moves much has 120 seconds for it.
+  /// The timeout of one check of the suite; a large transfer may take 120 seconds.
   private static let longestCheck = Duration.seconds(180)
 
   /// The suite, without streams.
   @Sendable func transportSuite() async -> TrialCheck {
-    await suite("it keeps what every transport must keep", TransportConformance.checks.filter { !$0.opensStream }) {
+    await suite("it conforms to the transport contract", TransportConformance.checks.filter { !$0.opensStream }) {
       _ in
       nil
     }
@@ -28,9 +27,9 @@ extension PluginTrial {
 
   /// Streams to this machine, if the host reaches it.
   @Sendable func transportStreams() async -> TrialCheck {
-    let title = "its streams carry bytes to what the host reaches"
+    let title = "it opens streams from the host"
     return await suite(title, TransportConformance.checks.filter(\.opensStream)) { [host] error in
-      // On this machine there is nothing between them.
+      // On this machine there is no network in between.
       guard let host, host.address != "127.0.0.1", (error as? TransportError)?.code == .streamTargetUnreachable else {
         return nil
       }
@@ -52,7 +51,7 @@ extension PluginTrial {
       await remote.close()
       guard let failure else { continue }
       if let excused = excuse(failure) { return excused }
-      // Where no connection can be opened, the others would say the same.
+      // If no connection can be opened, the other checks would only repeat this error.
       if let error = failure as? TransportError, Self.isNoConnection(error.code) {
         return .failed(title, [error.why], fix: error.fix)
       }
@@ -65,9 +64,9 @@ extension PluginTrial {
     [.unreachable, .hostKeyRejected, .authenticationFailed, .credentialUnusable, .elevationRefused].contains(code)
   }
 
-  /// A command that says nothing for longer than a busy host takes for its first word.
+  /// Runs a command that stays silent for longer than a busy host needs to send its first output.
   @Sendable func slowHost() async -> TrialCheck {
-    let title = "a slow answer of the host is waited for"
+    let title = "it waits for a slow host"
     guard let host else { return withoutHost(title) }
     let transport = RemoteTransport(remote)
     let failure = await Self.failure(within: .seconds(90)) {
@@ -83,8 +82,8 @@ extension PluginTrial {
       ?? .passed(title)
   }
 
-  /// Does something that a faulty plugin may keep from ever ending, even if a thread of it waits for the plugin:
-  /// after the time it is left to itself, which the end of this program ends.
+  /// Runs work that a faulty plugin may block forever, even on a thread. After the timeout the work is abandoned, and
+  /// ends when this program exits.
   ///
   /// - Returns: What was thrown; nil: nothing.
   static func failure(

@@ -1,24 +1,24 @@
 internal import QuoratePluginHost
 
-/// What one part of a trial found out.
+/// The result of one check.
 public struct TrialCheck: Sendable, Hashable {
-  /// How it ended.
+  /// The outcome.
   public enum Outcome: String, Sendable, Hashable {
     /// The plugin does what it must.
     case passed
     /// It does not.
     case failed
-    /// It could not be tried.
+    /// The check was skipped.
     case skipped
   }
 
-  /// What is tried, as a sentence about the plugin.
+  /// What is checked, as a sentence about the plugin.
   public var title: String
-  /// How it ended.
+  /// The outcome.
   public var outcome: Outcome
-  /// What was seen: of a failure each thing that is wrong, otherwise what is worth knowing.
+  /// Each violation if the check failed, otherwise notes.
   public var notes: [String]
-  /// What an author can do about a failure, or so that what could not be tried is; empty: nothing.
+  /// How the author can fix a failure or enable a skipped check; may be empty.
   public var fix: String
 
   static func passed(_ title: String, _ notes: [String] = []) -> TrialCheck {
@@ -29,7 +29,7 @@ public struct TrialCheck: Sendable, Hashable {
     TrialCheck(title: title, outcome: .failed, notes: notes, fix: forAuthor(fix))
   }
 
-  /// What is to be done, told to the plugin's author: who tries a plugin is it.
+  /// Rewords a fix for the plugin's author, who is the one running the checks.
   public static func forAuthor(_ fix: String) -> String {
     fix.replacing(PluginFault.report, with: "fix this in the plugin")
   }

@@ -1,7 +1,7 @@
 internal import Glibc
 public import QuorateContracts
 
-/// The host that a transport is tried with. Commands run there, and change nothing.
+/// The host that a transport is tested against. Commands run there, and change nothing.
 public struct TrialHost: Sendable {
   /// Its name in the configuration.
   public var name: String
@@ -10,7 +10,7 @@ public struct TrialHost: Sendable {
   /// This machine's address as the host sees it.
   let address: String
 
-  /// Takes a host of a configuration. Blocks while its name is looked up.
+  /// Creates the value from a configured host. Blocks while its name is resolved.
   public init(_ host: HostSpec) {
     name = host.name
     endpoint = host.endpoint

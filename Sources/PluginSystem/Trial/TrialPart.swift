@@ -1,8 +1,8 @@
-/// A part of a trial that can be tried alone: `quorate plugins test --only leaks`.
+/// A part of a trial that can run alone: `quorate plugins test --only leaks`.
 public enum TrialPart: String, Sendable, Hashable, CaseIterable {
-  /// A function that the plugin does not know.
+  /// Calls of an unknown function.
   case unknown
-  /// Questions that it must refuse.
+  /// Malformed requests.
   case refusals
   /// 1,000 calls at once.
   case calls
@@ -12,12 +12,12 @@ public enum TrialPart: String, Sendable, Hashable, CaseIterable {
   case time
   /// The conformance suite of its kind.
   case suite
-  /// Of an issuer: the suite without a CA that it is given.
+  /// For an issuer: the suite without a given CA.
   case ownCA = "own-ca"
-  /// Of an issuer: many requests in one question.
+  /// For an issuer: a large batch.
   case batch
-  /// Of a transport: streams, and a host that is slow. Of a snapshot store: a large file.
+  /// For a transport: streams and a slow host. For a snapshot store: a large file.
   case streams
-  /// Memory and open files that it keeps.
+  /// Leaked memory and file descriptors.
   case leaks
 }

@@ -1,16 +1,16 @@
 public import QuorateContracts
 internal import QuoratePluginHost
 
-/// The bundled plugin that a plugin wraps, made for its trial.
+/// The bundled plugin that the plugin under test wraps.
 public enum WrappedPlugin: Sendable {
-  /// It approves what this one signs.
+  /// The issuer whose requests it approves.
   case issuer(any CertIssuer)
-  /// It changes what this one answers.
+  /// The plugin whose answers it changes.
   case serviceManager(any ServiceManager)
-  /// Likewise.
+  /// The same for this kind.
   case manifestWriter(any ManifestWriter)
 
-  /// Makes the bundled plugin; nil for a transport, which nothing wraps.
+  /// Creates the bundled plugin; nil for a transport, which nothing wraps.
   ///
   /// - Parameters:
   ///   - registration: The bundled plugin.
@@ -32,19 +32,19 @@ public enum WrappedPlugin: Sendable {
 }
 
 extension PluginTrial {
-  /// The plugin as a run has it: alone, or with the bundled one that it wraps.
+  /// The plugin as a run uses it: alone, or with the bundled one that it wraps.
   func asIssuer(_ remote: RemotePlugin) -> any CertIssuer {
     if case .issuer(let inner)? = wrapped { return ApprovedIssuer(inner, approvedBy: remote) }
     return RemoteCertIssuer(remote)
   }
 
-  /// Likewise.
+  /// The same for this kind.
   func asServiceManager(_ remote: RemotePlugin) -> any ServiceManager {
     if case .serviceManager(let inner)? = wrapped { return WrappingServiceManager(inner, changedBy: remote) }
     return RemoteServiceManager(remote)
   }
 
-  /// Likewise.
+  /// The same for this kind.
   func asManifestWriter(_ remote: RemotePlugin) -> any ManifestWriter {
     if case .manifestWriter(let inner)? = wrapped { return WrappingManifestWriter(inner, changedBy: remote) }
     return RemoteManifestWriter(remote)

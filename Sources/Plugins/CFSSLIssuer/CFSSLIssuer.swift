@@ -21,19 +21,17 @@ public struct CFSSLIssuer: CertIssuer {
     self.toolkit = toolkit
   }
 
-  /// Returns the server's CA. If the user brings a CA, it must be the same one.
+  /// Returns the server's CA. If the user supplies a CA, it must be the same one.
   public func authority(_ request: AuthorityRequest) async throws(PluginError) -> AuthorityReply {
     let certificate = try Self.authority(
       try await serversAuthority(), settings, toolkit, existing: request.existing?.certificate)
     return AuthorityReply(material: AuthorityMaterial(certificate: certificate), isNew: false)
   }
 
-  /// The pauses, in seconds, before the server is asked for its CA a second and a third time. They are as long as
-  /// those of a run before it sends requests again.
+  /// The delays in seconds before the two retries of the request for the CA. They match a run's delays between retries.
   private static let pauses = [1, 5]
 
-  /// What the server says about its CA. A server that cannot be reached may be restarting, so it is asked again.
-  /// After a minute, the wait ends.
+  /// The server's CA. An unreachable server may be restarting, so the request is retried for up to a minute.
   private func serversAuthority() async throws(PluginError) -> SigningServer.Answer {
     let settings = settings
     let ask = { () async throws(PluginError) in

@@ -2,11 +2,11 @@ internal import QuorateHTTP
 internal import CCurl
 internal import QuoratePluginKit
 
-/// What became of a request to the server.
+/// The result of a request to the server.
 enum Exchange: Sendable, Hashable {
-  /// The server, or a proxy before it, answered.
+  /// The server, or a proxy in front of it, answered.
   case answered(status: Int, body: [UInt8])
-  /// The request never left this machine. `isPermanent`: another attempt would not help.
+  /// The request never left this machine. `isPermanent`: a retry would not help.
   case notSent(why: String, fix: String, setting: String?, isPermanent: Bool)
   /// It was sent, and no answer came.
   case lost(why: String)

@@ -15,18 +15,18 @@ struct SigningServer {
     self.settings = settings
   }
 
-  /// What the server answered, in its own words.
+  /// The server's answer.
   enum Answer: Sendable, Hashable {
     /// The certificate, PEM.
     case certificate(String)
     /// The server refused. `isAuthentication`: it did not accept the request's HMAC.
     case refused(why: String, isAuthentication: Bool)
-    /// Not now: the server, or a proxy before it, answered with an HTTP status.
+    /// A transient failure: the server, or a proxy in front of it, answered with an HTTP status.
     case unavailable(why: String)
     /// There is no answer.
     case failed(Exchange)
 
-    /// Whether the same call may have another result in a moment.
+    /// Whether a retry may succeed.
     var isRetryable: Bool {
       switch self {
       case .unavailable, .failed(.notSent(_, _, _, isPermanent: false)), .failed(.lost): true

@@ -36,7 +36,7 @@ public struct CSRIssuer: CertIssuer {
   let folder: String
   private let toolkit: OpenSSLToolkit
 
-  /// Makes an issuer.
+  /// Creates an issuer.
   ///
   /// - Parameters:
   ///   - folder: The folder for requests, an absolute path.

@@ -23,7 +23,7 @@ public struct FolderStore: SnapshotStore {
 
   private let folder: String
 
-  /// Makes a store in a folder. The folder does not have to exist yet.
+  /// Creates a store in a folder. The folder does not have to exist yet.
   public init(_ folder: String) {
     self.folder = folder.count > 1 && folder.hasSuffix("/") ? String(folder.dropLast()) : folder
   }

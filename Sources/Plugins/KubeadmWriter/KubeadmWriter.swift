@@ -15,7 +15,7 @@ public struct KubeadmWriter: ManifestWriter {
       manifestForm: .staticPod),
     make: .manifestWriter { _, _ throws(PluginError) in KubeadmWriter() })
 
-  /// Makes the writer. It has no settings.
+  /// Creates the writer. It has no settings.
   public init() {}
 
   /// Asks for the version of the host's kubeadm, what it writes, and the files that exist.

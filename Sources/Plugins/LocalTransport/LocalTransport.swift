@@ -24,7 +24,7 @@ public final class LocalTransport: Transport {
   private let elevation: Elevation
   private let connections = BlockingConnections<Void>()
 
-  /// Makes a transport.
+  /// Creates a transport.
   ///
   /// - Parameters:
   ///   - settings: The settings under `with:`, checked against the schema.
@@ -73,7 +73,7 @@ public final class LocalTransport: Transport {
     await connections.untilIdle()
   }
 
-  /// How many calls are under way.
+  /// How many calls are in progress.
   var callCount: Int { connections.callCount }
 
   private static var user: String { UserAccount(geteuid())?.name ?? "\(geteuid())" }

@@ -14,7 +14,7 @@ struct ClientArguments: Sendable {
   private let settings: OpenSSHSettings
   private let configuration: String
 
-  /// Makes the arguments for one host.
+  /// Creates the arguments for one host.
   ///
   /// - Parameters:
   ///   - configuration: The file with ``configuration(_:)``.
@@ -52,7 +52,7 @@ struct ClientArguments: Sendable {
     return (firm + asking + known + own).joined(separator: "\n") + "\n"
   }
 
-  /// The options and the destination, as the user's configuration is looked at for the host.
+  /// The options and the destination, which select the host's part of the user's configuration.
   private var target: [String] { ["-F", configuration] + login + ["--", endpoint.host] }
 
   /// The arguments after `ssh` with which a user logs in by hand in the same way.

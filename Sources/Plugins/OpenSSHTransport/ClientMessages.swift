@@ -140,7 +140,7 @@ struct ClientMessages: Sendable {
         + "(ssh-add)")
   }
 
-  // MARK: The way
+  // MARK: Network
 
   private func forwardingError(_ host: String, _ identity: ClientIdentity) -> TransportError? {
     guard line("stdio forwarding failed") != nil || line("Stdio forwarding request failed") != nil else { return nil }
@@ -184,7 +184,7 @@ struct ClientMessages: Sendable {
       "check that sshd is what listens there, and see its log (MaxStartups, hosts.deny, PerSourcePenalties)")
   }
 
-  // MARK: Looking
+  // MARK: Matching
 
   private func line(_ sign: String) -> String? { lines.first { $0.contains(sign) } }
 

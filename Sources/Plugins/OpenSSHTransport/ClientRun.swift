@@ -14,16 +14,15 @@ struct ClientRun: Sendable {
   enum Failure: Error {
     /// It could not be started.
     case notStarted(String)
-    /// The time was up.
+    /// It timed out.
     case timedOut
-    /// The caller no longer wants it.
+    /// It was cancelled.
     case stopped(TransportError)
   }
 
-
   /// Runs a program without input. A process that it leaves in the background is not waited for.
-///
-/// - Parameter questions: Answers what ssh asks; the time that takes does not count.
+  ///
+  /// - Parameter questions: Answers what ssh asks; the time that takes does not count.
   static func run(
     _ words: [String], stop: CallStop, until limit: UInt64, questions: PassphrasePrompts? = nil
   ) -> Result<ClientRun, Failure> {
@@ -32,36 +31,15 @@ struct ClientRun: Sendable {
     case .success(let started): process = started
     case .failure(let error): return .failure(.notStarted("\(words.first ?? "") cannot be started: \(error.text)"))
     }
-    
-      if now >= deadline {
-        process.end()
-        return .failure(.timedOut)
-      }
-      var entries = [
-        pollfd(fd: stop.descriptor, events: Int16(POLLIN), revents: 0),
-        pollfd(fd: process.pipes[1], events: Int16(POLLIN), revents: 0),
-        pollfd(fd: questions?.descriptor ?? -1, events: Int16(POLLIN), revents: 0),
-        pollfd(fd: process.pipes[2], events: Int16(POLLIN), revents: 0),
-      ]
-      poll(&entries, 4, Int32(min((deadline - now) / 1_000_000 + 1, 1 << 30)))
-      // Once standard error has ended, `poll` always reports it as ready. From then on, only output and time are
-      // waited for.
-      if entries[3].revents & Int16(POLLIN) == 0, entries[3].revents & Int16(POLLHUP) != 0 { poll(&entries, 3, 50) }
-    }
-    let status = process.reap()
-    _ = drain(process.pipes[2], &errors, &buffer)
-    return .success(
-      ClientRun(
-        status: status, output: String(decoding: output, as: UTF8.self), errors: String(decoding: errors, as: UTF8.self)
-      ))
-  }
 
-  let run = ProgramRun(of: process, seconds: .max >> 32, keeping: 256 << 10, stop: stop) {
-questions?.take()
-return Uptime.now >= limit + (questions?.spent ?? 0)
-}
-guard case .ended(let status) = run.ending else { return .failure(stop.reason.map { .stopped($0) } ?? .timedOut) }
-let (output, errors) = (String(decoding: run.output, as: UTF8.self), String(decoding: run.errorOutput, as: UTF8.self))
-return .success(ClientRun(status: status, output: output, errors: errors))
-}
+    let run = ProgramRun(of: process, seconds: .max >> 32, keeping: 256 << 10, stop: stop) {
+      questions?.take()
+      return Uptime.now >= limit + (questions?.spent ?? 0)
+    }
+    guard case .ended(let status) = run.ending else { return .failure(stop.reason.map { .stopped($0) } ?? .timedOut) }
+    let (output, errors) = (
+      String(decoding: run.output, as: UTF8.self), String(decoding: run.errorOutput, as: UTF8.self)
+    )
+    return .success(ClientRun(status: status, output: output, errors: errors))
+  }
 }

@@ -12,7 +12,7 @@ final class MasterConnection: Sendable {
   let user: String
   /// Limits the commands that run at once.
   let turns = SessionSlots()
-  /// The rights that commands run with.
+  /// The privileges that commands run with.
   let elevation: Elevation
   private let name: String
   private let watcher: Mutex<ChildProcess?>
@@ -32,7 +32,7 @@ final class MasterConnection: Sendable {
   ///
   /// - Parameters:
   ///   - name: The host's name, for errors.
-  ///   - seconds: The time limit for all of this.
+  ///   - seconds: The timeout for all of this.
   ///   - questions: Answers what ssh asks; nil: it asks nothing.
   ///   - elevation: The rights that commands will run with, given the login name.
   static func open(
@@ -109,13 +109,13 @@ final class MasterConnection: Sendable {
     set { refusesForwarding.withLock { $0 = newValue } }
   }
 
-  /// How much the master has said so far, in bytes.
+  /// The size of the master's log, in bytes.
   var logLength: Int {
     var status = stat()
     return stat(client.log, &status) == 0 ? Int(status.st_size) : 0
   }
 
-  /// What the master has said from a byte on; at most the last 64 KiB.
+  /// The master's log from an offset; at most the last 64 KiB.
   func logText(from offset: Int) -> String {
     let descriptor = Glibc.open(client.log, O_RDONLY | O_CLOEXEC)
     guard descriptor >= 0 else { return "" }

@@ -33,7 +33,7 @@ public final class OpenSSHTransport: Transport {
   private let connections = BlockingConnections<MasterConnection>()
   private let state = Mutex(State())
 
-  /// Makes a transport; nothing is started yet.
+  /// Creates a transport; nothing is started yet.
   ///
   /// - Parameters:
   ///   - settings: The settings under `with:`, checked against the schema.
@@ -132,7 +132,7 @@ public final class OpenSSHTransport: Transport {
     }
   }
 
-  /// Runs the command once in a form. If sshd had no free session, nothing was read, and the command is tried again.
+  /// Runs the command once in a form. If sshd had no free session, nothing was read, and the command is retried.
   private func attempt(
     _ request: RunRequest, _ way: Elevation.Attempt, _ deadline: UInt64?, on connection: ConnectionHandle
   ) async throws(TransportError) -> CommandProcess.Ending {
@@ -147,7 +147,7 @@ public final class OpenSSHTransport: Transport {
           trial: master.elevation.trial, checksSudo: way.checksSudo, sudoTrial: way.sudoTrial, host: name,
           user: master.user, stop: stop
         ).run().mapError { error in
-          // The error names the whole time limit, not what was left of it.
+          // The error names the whole timeout, not what was left of it.
           error.code == .timedOut ? .timedOut(request, host: name) : error
         }
       }
@@ -184,8 +184,7 @@ public final class OpenSSHTransport: Transport {
     }
   }
 
-  /// Waits for another turn after a failed attempt. Whatever happens, one turn is held afterwards: the caller gives
-  /// it back.
+  /// Waits for another slot after a failed attempt. A slot is held afterwards in any case; the caller releases it.
   private func takeTurnBack(
     _ master: MasterConnection, _ request: RunRequest, _ deadline: UInt64?, _ name: String
   ) async throws(TransportError) {
@@ -226,7 +225,7 @@ public final class OpenSSHTransport: Transport {
     }
   }
 
-  // MARK: The end
+  // MARK: Closing
 
   /// Ends a master connection, with everything on it.
   public func close(_ connection: ConnectionHandle) async {

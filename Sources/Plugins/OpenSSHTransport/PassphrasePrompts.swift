@@ -2,9 +2,9 @@ import Glibc
 import QuorateContracts
 import Synchronization
 
-/// What ssh asks during the login: passphrases of keys and PINs of tokens. The answers come from this program's own
-/// source of secrets, through a script that ssh runs for each question (`SSH_ASKPASS`) and two named pipes in the
-/// private folder.
+/// ssh's prompts during login: passphrases of keys and PINs of tokens. The answers come from this program's own source
+/// of secrets, through a script that ssh runs for each prompt (`SSH_ASKPASS`) and two named pipes in the private
+/// folder.
 final class PassphrasePrompts: Sendable {
   /// The script. The question goes out as one line, and the answer comes back as one; an empty line means no answer.
   /// A message that only asks the user to touch a token needs none.
@@ -30,7 +30,7 @@ final class PassphrasePrompts: Sendable {
   private let secrets: any SecretSource
   private let state = Mutex(State())
 
-  /// Makes the pipes.
+  /// Creates the pipes.
   ///
   /// - Parameters:
   ///   - place: What their names begin with.

@@ -1,13 +1,13 @@
 import QuorateContracts
 import Synchronization
 
-/// Limits how many commands run on a connection at once: eight, or fewer if sshd allows fewer. Turns are given in the
-/// order of asking.
+/// Limits how many commands run on a connection at once: eight, or fewer if sshd allows fewer. Slots are granted in the
+/// order requested.
 final class SessionSlots: Sendable {
   /// At most this many; sshd's `MaxSessions` is 10 by default.
   static let most = 8
 
-  /// The result of asking for a turn.
+  /// The result of asking for a slot.
   enum Answer: Sendable {
     case granted, cancelled, timedOut, closed
   }
@@ -23,7 +23,7 @@ final class SessionSlots: Sendable {
 
   private let state = Mutex(State())
 
-  /// Waits for a turn.
+  /// Waits for a slot.
   ///
   /// - Parameters:
   ///   - seconds: How long to wait; nil: forever.
@@ -64,7 +64,7 @@ final class SessionSlots: Sendable {
   /// How many may run at once, as far as is known.
   var limit: Int { state.withLock { $0.limit } }
 
-  /// Gives a turn back.
+  /// Releases a slot.
   func give() {
     let next = state.withLock { state in
       state.running -= 1
@@ -73,7 +73,7 @@ final class SessionSlots: Sendable {
     for continuation in next { continuation.resume(returning: .granted) }
   }
 
-  /// Takes a turn without waiting, even beyond the limit: for a call that is about to give one back.
+  /// Takes a slot without waiting, even beyond the limit, for a call that is about to release one.
   func takeAnyway() { state.withLock { $0.running += 1 } }
 
   /// Notes that sshd refused another session while some were running.
@@ -87,7 +87,7 @@ final class SessionSlots: Sendable {
     }
   }
 
-  /// Refuses a turn to everyone who waits or asks later.
+  /// Fails all waiting and later requests.
   func close() {
     let waiting = state.withLock { state in
       state.isClosed = true

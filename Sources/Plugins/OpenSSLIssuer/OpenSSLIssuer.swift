@@ -23,7 +23,7 @@ public struct OpenSSLIssuer: CertIssuer {
       ])),
     make: .certIssuer { (_, _) throws(PluginError) in OpenSSLIssuer() })
 
-  /// Makes an issuer. Its settings are applied by the configuration: they arrive in each request's profile.
+  /// Creates an issuer. Its settings are applied by the configuration: they arrive in each request's profile.
   public init() {}
 
   /// Returns the CA, and creates one only if there is none.

@@ -20,7 +20,7 @@ public struct ProcessSupervisor: ServiceManager {
       settings: SchemaObject(), manifestForm: .memberUnit),
     make: .serviceManager { _, _ throws(PluginError) in ProcessSupervisor() })
 
-  /// Makes the service manager. It has no settings.
+  /// Creates the service manager. It has no settings.
   public init() {}
 
   /// Prints `supervisor PID`, `member PID` and the member's arguments, one per line, for the processes in the pid

@@ -6,13 +6,13 @@ internal import QuorateContracts
 /// The result of a request.
 enum S3Exchange: Sendable {
   case answered(S3Answer)
-  /// There was no connection. `isRetryable`: trying again may help.
+  /// There was no connection. `isRetryable`: a retry may help.
   case unreachable(why: String, fix: String, isRetryable: Bool)
   /// The connection ended too early. `hasMoved`: a part of the answer's body had already been used.
   case lost(why: String, hasMoved: Bool)
   /// Nothing was sent, because no keys could be fetched.
   case noKeys(PluginError)
-  /// The receiver of the body wanted no more, and knows why.
+  /// The receiver of the body aborted the request, and knows why.
   case stopped
 }
 
@@ -133,7 +133,7 @@ final class S3Connection {
         isRetryable: true)
     case CURLE_PEER_FAILED_VERIFICATION, CURLE_SSL_CACERT_BADFILE:
       return .unreachable(
-        why: "its certificate is not to be trusted (\(text))",
+        why: "its certificate is not trusted (\(text))",
         fix: "name the file with the CA that issued it by `caFile`, and the server as its certificate does",
         isRetryable: false)
     case CURLE_URL_MALFORMAT, CURLE_UNSUPPORTED_PROTOCOL, CURLE_NOT_BUILT_IN, CURLE_UNKNOWN_OPTION,

@@ -25,7 +25,7 @@ final class S3Output {
 
   /// Takes the next bytes.
   ///
-  /// - Returns: Whether more is wanted; if not, ``fault`` says why, or the caller has given up.
+  /// - Returns: Whether more is wanted; if not, ``fault`` says why, or the caller has cancelled.
   func take(_ bytes: UnsafeRawBufferPointer) -> Bool {
     switch output {
     case .collected(let limit):

@@ -56,7 +56,7 @@ final class S3Parts: Sendable {
     return answer
   }
 
-  /// Sends all parts that are left. When it returns or throws, none is under way any more.
+  /// Sends all parts that are left. When it returns or throws, none is in progress any more.
   ///
   /// - Returns: The tags of all parts, in their order.
   func sendRest(by session: inout S3Session) throws(SnapshotStoreError) -> [String] {
@@ -78,7 +78,7 @@ final class S3Parts: Sendable {
     return tags.withLock { $0.sorted { $0.key < $1.key }.map(\.value) }
   }
 
-  /// The work of a further connection. A part that fails is handed back to the first one.
+  /// The work of an additional connection. A part that fails is handed back to the first one.
   private func sendUntilOneFails(by session: inout S3Session) {
     do throws(SnapshotStoreError) {
       while failure.withLock({ $0 == nil }), let part = try next() {

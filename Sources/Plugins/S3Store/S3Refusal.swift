@@ -21,7 +21,7 @@ struct S3Refusal {
     region = answer.fields["x-amz-bucket-region"] ?? body?["Region"]
   }
 
-  /// Whether the same request may succeed later.
+  /// Whether a retry may succeed.
   var isRetryable: Bool {
     [408, 429, 500, 502, 503, 504].contains(status)
       || ["RequestTimeout", "SlowDown", "InternalError", "OperationAborted", "BadDigest", "ConditionalRequestConflict"]
@@ -37,7 +37,7 @@ struct S3Refusal {
     func refusal(_ kind: SnapshotStoreError.Code, _ why: String, fix: String) -> SnapshotStoreError {
       SnapshotStoreError(kind, what: what, why: why, fix: fix)
     }
-    // Servers call the lock of an object by different names.
+    // Servers have different names for an object's lock.
     let isLocked = ["lock", "retention", "worm"].contains { message.lowercased().contains($0) }
     switch code {
     case _ where request.method == .delete && isLocked && status < 500:
@@ -58,7 +58,7 @@ struct S3Refusal {
         fix: region.map { "add `region: \($0)` to the store's settings, or set AWS_REGION" } ?? "check the region")
     case _ where status == 301 || status == 307 || status == 400 && code.isEmpty && region != nil:
       return refusal(
-        .failed, region.map { "the bucket is in the region \($0)" } ?? "the server sends elsewhere",
+        .failed, region.map { "the bucket is in the region \($0)" } ?? "the server redirects the request",
         fix: "check the region and the endpoint")
     case "ExpiredToken", "TokenRefreshRequired":
       return refusal(

@@ -49,7 +49,7 @@ struct S3Request {
   var headerFields: [String] {
     var all = fields
     if method == .put || method == .post { all.append("content-type: application/octet-stream") }
-    // Servers require it for objects that they are to lock, and it detects changes on the way.
+    // Servers require it for objects under Object Lock, and it detects corruption in transit.
     if method == .put, let sum = Digest.md5(body) { all.append("content-md5: \(sum)") }
     return all
   }

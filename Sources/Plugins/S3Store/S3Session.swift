@@ -28,7 +28,7 @@ struct S3Session {
     hasAnswered = true
   }
 
-  /// Sends a request, and repeats it if that may help.
+  /// Sends a request, and retries it if that may help.
   ///
   /// - Parameters:
   ///   - what: What could not be done, for the error.
@@ -68,7 +68,7 @@ struct S3Session {
       case .unreachable(let why, let fix, let maySucceed):
         error = SnapshotStoreError(.unreachable, what: what, why: why, fix: fix)
         isRetryable = maySucceed
-        // The server's name may have a typing error, so the wait is short.
+        // The server's name may have a typo, so the wait is short.
         if !hasAnswered { pauses = pauses.prefix(1) }
       case .lost(let why, let hasMoved):
         // A long transfer may be interrupted often, as long as it makes progress.

@@ -48,7 +48,7 @@ struct S3Settings: Sendable {
   var encryption: String?
   var allowsPlainHTTP: Bool
 
-  /// The pauses before further attempts, in milliseconds.
+  /// The delays before retries, in milliseconds.
   var pauses = [200, 1000, 4000, 10_000]
   /// How many seconds the server may be silent; nil: it depends on the request.
   var silence: Int?
@@ -115,7 +115,7 @@ struct S3Settings: Sendable {
   static func check(region: String, _ setting: String?) throws(PluginError) {
     guard (1...64).contains(region.utf8.count),
       region.utf8.allSatisfy({ isLetterOrDigit($0) || $0 == UInt8(ascii: "-") })
-    else { throw refusal("the region is not one", "write it like `eu-central-1`", setting) }
+    else { throw refusal("the region is not valid", "write it like `eu-central-1`", setting) }
   }
 
   private static func isLetterOrDigit(_ byte: UInt8) -> Bool {

@@ -136,9 +136,9 @@ struct S3Upload {
     }
   }
 
-  /// Has the server delete the parts. If that fails too, the server's own rule for unfinished uploads must do it.
+  /// Aborts a multipart upload. If that fails too, the bucket's lifecycle rule for incomplete uploads must clean up.
   private func abortUpload(upload: String) {
-    // If the caller has given up, the session's own connection sends nothing more. The caller still waits for this
+    // If the caller has cancelled, the session's own connection sends nothing more. The caller still waits for this
     // one, so there are few attempts.
     guard let connection = try? S3Connection(session.server, stop: StopFlag()) else { return }
     let request = S3Request(method: .delete, key: key, query: ["uploadId": upload], expected: 204, silence: 5)

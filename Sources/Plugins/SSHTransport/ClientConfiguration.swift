@@ -31,7 +31,7 @@ struct ClientConfiguration: Sendable {
     return keywords.isEmpty ? nil : files.lazy.compactMap { Self.trace(of: host, keywords, in: $0, depth: 0) }.first
   }
 
-  /// An error, with a way out if ssh's own configuration knows the host.
+  /// An error, with a suggested fallback if ssh's own configuration knows the host.
   func explained(_ error: TransportError, host: String, fallback: String) -> TransportError {
     guard !error.fix.contains(fallback), let trace = trace(of: host, after: error.code) else { return error }
     var error = error

@@ -32,7 +32,7 @@ public final class SSHTransport: Transport {
   private let state = Mutex(State())
   private let clientConfiguration = ClientConfiguration.usual
 
-  /// Makes a transport.
+  /// Creates a transport.
   ///
   /// - Parameters:
   ///   - settings: The settings under `with:`, checked against the schema.

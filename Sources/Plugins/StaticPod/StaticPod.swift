@@ -16,7 +16,7 @@ public struct StaticPod: ManifestWriter {
       manifestForm: .staticPod),
     make: .manifestWriter { _, _ throws(PluginError) in StaticPod() })
 
-  /// Makes the writer. It has no settings.
+  /// Creates the writer. It has no settings.
   public init() {}
 
   /// Asks for the version of the host's kubeadm. A host does not need to have one.

@@ -2,7 +2,7 @@ internal import QuorateContracts
 internal import QuorateKubeadm
 internal import QuorateSystemd
 
-/// What the survey answered about a host that is to run etcd under systemd.
+/// What the survey found on a host that is to run etcd under systemd.
 struct EtcdHost {
   private enum ID {
     static let unit = "systemd-etcd.unit"
@@ -39,15 +39,15 @@ struct EtcdHost {
   let process: UnitProcess?
   /// systemd's version; nil: it did not say.
   let systemd: Int?
-  /// Whether the user that etcd runs as is there.
+  /// Whether the user that etcd runs as exists.
   let hasUser: Bool
-  /// Whom the member runs as.
+  /// The user that the member runs as.
   let owner: FileOwner
   /// The distribution's etcd; nil: there is none.
   let other: OtherEtcd?
-  /// The member's unit file as it is there.
+  /// The member's current unit file.
   let memberUnit: MemberUnit?
-  /// What is in the place of etcd's data.
+  /// What is at the path of etcd's data folder.
   let dataFolder: ObservedFile
   /// The program etcd; nil: the configuration names one that does not answer.
   let program: HostNeed?
@@ -75,19 +75,19 @@ struct EtcdHost {
     program = HostEtcd.need(of: member, hasMember: memberUnit != nil, in: answers)
   }
 
-  /// Whether the data folder is there and is not its user's: made by hand, or as the mount point of a disk.
-  /// Data of a member that is taken over is its own until then.
+  /// Whether the data folder exists and belongs to another user, because it was created by hand or is a mount point. An
+  /// adopted member keeps its ownership until the takeover.
   func hasForeignData(of member: MemberContext) -> Bool {
     dataFolder.kind == .folder && dataFolder.owner != owner && !takesOver(member)
   }
 
-  /// Whether the member still runs, or would after a reboot, by the unit that it is adopted from.
+  /// Whether the member still runs under the unit that it is adopted from, or would after a reboot.
   func takesOver(_ member: MemberContext) -> Bool {
     guard member.host.adopted?.unit == OtherEtcd.unit, let other else { return false }
     return other.state.isUp || other.state.isEnabled
   }
 
-  /// In what the running member differs from its unit and its unit file: names of flags, and `unit`.
+  /// How the running member differs from its unit and its unit file: names of flags, and `unit`.
   func differences(from unit: EtcdUnit) -> [String] {
     guard let process, process.command.first != "/bin/sh" else { return [] }
     let isOtherUnit = process.environment[EtcdUnit.variable] != unit.fingerprint

@@ -10,9 +10,10 @@ struct EtcdUnit: Equatable {
   static let name = "quorate-etcd.service"
   /// The user that etcd runs as.
   static let user = "etcd"
-  /// How the script ends that refuses to start a founded member without its data (`EX_CONFIG` of sysexits.h).
+  /// The script's exit status when it refuses to start a founded member without its data (`EX_CONFIG` of sysexits.h).
   static let refusal = 78
-  /// The variable that names the unit that a member was started with: a changed one takes effect with a restart only.
+  /// The variable that identifies the unit that a member was started with: a changed unit takes effect only after a
+  /// restart.
   static let variable = "QUORATE_UNIT"
 
   let path: String
@@ -21,16 +22,16 @@ struct EtcdUnit: Equatable {
   let folders: String
   /// The program and arguments that systemd starts.
   let command: [String]
-  /// What the variable says of this unit and its script.
+  /// The variable's value for this unit and its script.
   let fingerprint: String
   /// The files, in the order in which they are written.
   let files: [DesiredFile]
 
-  /// Makes the files.
+  /// Creates the files.
   ///
   /// - Parameters:
   ///   - layout: The host's.
-  ///   - owner: Whom the member runs as.
+  ///   - owner: The user that the member runs as.
   init(_ layout: HostLayout, owner: FileOwner = FileOwner(user: EtcdUnit.user, group: EtcdUnit.user)) {
     path = layout.path("/etc/systemd/system/" + Self.name)
     script = layout.path("/etc/kubernetes/start-etcd.sh")

@@ -11,13 +11,13 @@ struct HostFitness {
   /// The first version of systemd that knows `LoadCredential=`.
   private static let firstSystemd = 247
 
-  /// The findings, the gravest first.
+  /// The findings, the most severe first.
   var findings: [Finding] { missing + places + other + running }
 
   private func finding(
     _ severity: Finding.Severity, _ code: String, _ what: String, why: String = "", fix: String = ""
   ) -> Finding {
-    // Some of it is what the host answered.
+    // Parts of it come from the host.
     let (what, why, fix) = (what.filter(Self.isPrintable), why.filter(Self.isPrintable), fix.filter(Self.isPrintable))
     return Finding(severity, code: code, host: member.host.name, what: what, why: why, fix: fix)
   }

@@ -40,7 +40,7 @@ struct OtherEtcd: Equatable {
       })
   }
 
-  /// What of the member's it has taken, in words; empty: nothing.
+  /// The member's ports and folder that it occupies, in words; empty if none.
   func conflicts(with host: HostSpec) -> [String] {
     guard state.isUp else { return [] }
     let wanted = [("client", host.ports.client), ("peer", host.ports.peer), ("metrics", host.ports.metrics)]

@@ -7,7 +7,7 @@ internal import QuorateSystemd
 /// that etcd reads and can write nothing else on the host. A member whose cluster was founded and whose data is gone is
 /// not started; the journal says why.
 public struct SystemdEtcd: ServiceManager {
-  /// How it is made.
+  /// Its name, its settings and how it is created.
   public static let registration = PluginRegistration(
     descriptor: PluginDescriptor(
       id: "systemd-etcd", kind: .serviceManager, version: "0.1.0",
@@ -15,7 +15,7 @@ public struct SystemdEtcd: ServiceManager {
       settings: SchemaObject(), manifestForm: .memberUnit),
     make: .serviceManager { _, _ throws(PluginError) in SystemdEtcd() })
 
-  /// Makes the service manager; it has no settings.
+  /// Creates the service manager; it has no settings.
   public init() {}
 
   /// The unit and its process, its user, systemd's version, the program etcd, and the distribution's own member.
@@ -61,7 +61,7 @@ public struct SystemdEtcd: ServiceManager {
       timeoutSeconds: 120, summary: "take over member \(member.host.name) from \(OtherEtcd.unit)")
   }
 
-  /// The unit's links for the boot go, and systemd forgets it. The user stays: it may own the data.
+  /// Disables the unit and makes systemd forget it. The user stays: it may own the data.
   private static let retirement = [
     HostCommand(
       [

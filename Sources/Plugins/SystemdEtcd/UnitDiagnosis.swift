@@ -1,14 +1,14 @@
 internal import QuorateContracts
 
-/// How it is found out why a member does not come up that is a unit of systemd's.
+/// How to find out why a member that runs as a systemd unit does not start.
 enum UnitDiagnosis {
-  /// Of the unit ($1), the last lines of its journal: etcd's, and what systemd says of it.
+  /// The last lines of the journal of the unit ($1): etcd's, and systemd's about it.
   private static let logText =
     "journalctl -q --no-pager -o cat -n 1000 -u \"$1\" --since=\"-${QUORATE_SECONDS:-300}s\" 2>/dev/null; true"
 
-  /// Says why the unit ($1) does not come up: it has failed or is stopped and nothing is to start it; or it waits to be
-  /// started again after it ended three times, or once for its flags ($2). One that is being started has not failed, however
-  /// long it takes.
+  /// Prints why the unit ($1) does not start: it has failed or is stopped with no start pending; or it is waiting for a
+  /// restart after exiting three times, or once because of its flags ($2). A unit that is starting has not failed,
+  /// however long it takes.
   private static let failureText =
     "s=$(systemctl show --property=ActiveState,SubState,ExecMainStatus,Job \"$1\"); "
     + "e=$(printf \"%s\\\\n\" \"$s\" | sed -n \"s/^ExecMainStatus=//p\"); "

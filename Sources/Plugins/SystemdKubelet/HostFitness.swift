@@ -7,10 +7,10 @@ struct HostFitness {
   let member: MemberContext
   let settings: KubeletSettings
   let host: KubeletHost
-  /// What the host must have, as far as Quorate can bring it.
+  /// What the host needs that Quorate can install.
   let needs: [HostNeed]
 
-  /// The findings, the gravest first.
+  /// The findings, the most severe first.
   var findings: [Finding] { foreignKubelet + missing + unfit + worthKnowing }
 
   private func finding(
@@ -19,7 +19,7 @@ struct HostFitness {
     Finding(severity, code: code, host: member.host.name, what: what, why: why, fix: fix)
   }
 
-  /// How to get what is missing: by Quorate if it can bring it, or by hand.
+  /// How to get what is missing: with Quorate if it can install it, or by hand.
   private func fix(_ kind: HostNeed.Kind, orElse manual: String) -> String {
     needs.contains { $0.kind == kind && !$0.isMet } ? "run quorate apply --install, or \(manual)" : manual
   }
@@ -32,7 +32,7 @@ struct HostFitness {
       found.append(
         finding(
           .error, "host.kubernetes-node", "the host is a node of a Kubernetes cluster: \(first) is there",
-          why: "etcd's kubelet runs without an API server; turning this one around would kill the node",
+          why: "etcd's kubelet runs without an API server; reconfiguring this one would break the node",
           fix: "check the host's address, or use another host. Resetting a node deletes the data of any etcd on it"))
     } else if let endpoint = host.otherKubelet {
       found.append(
@@ -155,7 +155,7 @@ struct HostFitness {
     return found
   }
 
-  /// Why a kubelet does not get on with a containerd; nil: it does.
+  /// Why a kubelet is incompatible with a containerd; nil if it is compatible.
   ///
   /// Sources: kubernetes CHANGELOG-1.23 (CRI v1) and CHANGELOG-1.26 ("the kubelet no longer supports the v1alpha2 CRI API …
   /// containerd 1.5 and older are not supported"); containerd's `docs/containerd-2.0.md` (v1alpha2 is gone).

@@ -3,8 +3,9 @@ internal import QuorateSystemd
 
 /// What a host must have for etcd's static pod, met or not.
 ///
-/// It lists what Quorate can bring, and nothing else. A kubelet at a place that the configuration or somebody's unit names,
-/// and a container runtime other than containerd, are the user's own; ``HostFitness`` says what is wrong with them.
+/// It lists what Quorate can install, and nothing else. A kubelet at a place that the configuration or somebody's unit
+/// names, and a container runtime other than containerd, are the user's own; ``HostFitness`` says what is wrong with
+/// them.
 struct HostNeeds {
   let member: MemberContext
   let settings: KubeletSettings

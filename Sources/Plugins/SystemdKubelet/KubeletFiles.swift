@@ -76,8 +76,8 @@ struct KubeletFiles: Equatable {
     }
   }
 
-  /// The guide's flags: `--allow-privileged` until the kubelet lost it in 1.15, then the cgroup driver, and the
-  /// runtime's endpoint since dockershim's end was in sight.
+  /// The guide's flags: `--allow-privileged` until its removal in 1.15, then the cgroup driver, and the runtime's
+  /// endpoint since dockershim was deprecated.
   static func guideFlags(
     _ version: Version, endpoint: String, driver: KubeletSettings.CgroupDriver, layout: HostLayout
   ) -> [String] {
@@ -143,7 +143,7 @@ struct KubeletFiles: Equatable {
       "[Service]",
     ]
     for (name, value) in environment { lines.append("Environment=\"\(name)=\(escaped(value))\"") }
-    // An empty assignment takes back what the package's own files say.
+    // An empty assignment overrides the package's own files.
     lines += ["ExecStart=", "ExecStart=\(command.joined(separator: " "))", "Restart=always"]
     return lines.joined(separator: "\n") + "\n"
   }

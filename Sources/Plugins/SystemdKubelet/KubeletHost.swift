@@ -111,11 +111,11 @@ struct KubeletHost {
   let hasSwap: Bool
   let nodeFiles: [String]
   let manifests: [String]
-  /// nil: there was no one to ask.
+  /// nil: no tool could be asked.
   let hasImage: Bool?
-  /// The images in the runtime with `pause` in their names; nil: there was no one to ask.
+  /// The images in the runtime with `pause` in their names; nil: no tool could be asked.
   let pauseImages: [String]?
-  /// Whether its kubelet answers everyone: it has no configuration file and no flag that forbids it.
+  /// Where its kubelet allows anonymous access: it has no configuration file and no flag that forbids it.
   let openEndpoints: [NetworkEndpoint]
 
   init(member: MemberContext, settings: KubeletSettings, answers: ProbeAnswers) {
@@ -157,8 +157,8 @@ struct KubeletHost {
       .map { $0.dropFirst(mark.count).split(separator: " ").map(String.init) }
   }
 
-  /// A kubelet without a configuration file lets everybody in (kubernetes `pkg/kubelet/apis/config/v1beta1/defaults.go` has
-  /// other defaults for files) and shows its pods on 10255.
+  /// A kubelet without a configuration file allows anonymous access (kubernetes
+  /// `pkg/kubelet/apis/config/v1beta1/defaults.go` has other defaults for files) and shows its pods on 10255.
   private static func openEndpoints(_ command: [String], _ listeners: [NetworkEndpoint]) -> [NetworkEndpoint] {
     guard !command.isEmpty, !command.contains(where: { $0.hasPrefix("--config") }) else { return [] }
     func has(_ flag: String) -> Bool { command.contains(flag) }

@@ -3,7 +3,7 @@ internal import QuorateKubeadm
 
 /// The settings under `serviceManager.with`, checked.
 struct KubeletSettings {
-  /// Whose form the drop-in and the kubelet's configuration have.
+  /// The style of the drop-in and the kubelet's configuration.
   enum Form: String, CaseIterable {
     /// Quorate's form: a configuration file outside systemd's folders, and a kubelet that only root on the host can
     /// ask.

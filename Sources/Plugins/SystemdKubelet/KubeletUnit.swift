@@ -35,6 +35,6 @@ enum KubeletUnit {
 extension UnitProcess {
   /// The configuration that the kubelet was started with.
   var fingerprint: String? { environment[KubeletFiles.variable] }
-  /// A kubeconfig of the kubelet's that is there: this one speaks to an API server.
+  /// An existing kubeconfig that the kubelet was given, which means that it talks to an API server.
   var kubeconfig: String? { environment["kubeconfig"] }
 }

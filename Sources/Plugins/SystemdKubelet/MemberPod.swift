@@ -10,7 +10,7 @@ struct MemberPod {
 
   init(_ member: MemberContext) { host = member.host }
 
-  /// Whether the member was stopped: its manifest waits elsewhere.
+  /// Whether the member was stopped: its manifest is parked.
   func isParked(_ answers: ProbeAnswers) -> Bool {
     answers.file(layout.parkedManifest).kind == .regular && answers.file(layout.staticPodManifest).kind == .absent
   }
@@ -26,7 +26,7 @@ struct MemberPod {
   /// Prints the arguments of the first such etcd, a line each.
   private static let processText = forEachEtcd("tr '\\000' '\\n' <\"$c\"; break")
 
-  /// What it must know of the member: whether it was stopped, and what runs.
+  /// The probes for the member: whether it was stopped, and what is running.
   var probes: [Probe] {
     [
       .file(path: layout.staticPodManifest, limit: 65_536), .file(path: layout.parkedManifest, limit: 0),
@@ -37,14 +37,14 @@ struct MemberPod {
     ]
   }
 
-  /// The names of the flags in which what runs differs from the manifest that is there. What etcd reads only when it has
-  /// no data is none.
+  /// The names of the flags in which the running member differs from its manifest, except those that etcd reads only
+  /// when it has no data.
   private func differences(_ answers: ProbeAnswers) -> [String] {
     let running = (answers.output(Self.processID) ?? "").split(separator: "\n").map(String.init)
     return MemberManifest(answers.file(layout.staticPodManifest).text ?? "").differences(fromRunning: running)
   }
 
-  /// A member that was stopped, and not started again; or one that runs by another manifest than the one that is there.
+  /// A member that was stopped and not started again, or one that runs from an outdated manifest.
   func findings(_ answers: ProbeAnswers) -> [Finding] {
     let differences = differences(answers)
     if !differences.isEmpty {
@@ -65,7 +65,7 @@ struct MemberPod {
 
   // MARK: start and stop
 
-  /// Puts the manifest ($1) back from $2; one that is there stays, and what waits is older.
+  /// Moves the manifest ($1) back from $2. An existing manifest stays, because the parked one is older.
   private static let startText =
     "if [ -e \"$1\" ]; then rm -f -- \"$2\"; elif [ -e \"$2\" ]; then mv -- \"$2\" \"$1\"; "
     + "else echo \"neither $1 nor $2 is there\"; exit 1; fi"
@@ -84,11 +84,11 @@ struct MemberPod {
     DeadConnections.closingText(of: "$(\(searchText(name: name, folder: folder)) | cut -d / -f 3)")
   }
 
-  /// Moves the manifest ($1) to $2 and waits until neither etcd runs ($3, $4) nor any process is left in a static pod: a
-  /// container that is just being started again by the kubelet has its sandbox still. This kubelet runs no other pod. A
-  /// static pod's UID has 32 hexadecimal digits, that of an API server's pod has dashes too. Beside a kubelet that does not
-  /// run, a sandbox without etcd is nothing that comes back: the manifest is away when it starts. If etcd does not end,
-  /// the manifest goes back.
+  /// Moves the manifest ($1) to $2 and waits until neither etcd runs ($3, $4) nor any process is left in a static pod:
+  /// a container that the kubelet is restarting still has its sandbox. This kubelet runs no other pod. A static pod's
+  /// UID has 32 hexadecimal digits, that of an API server's pod has dashes too. If the kubelet is down, a sandbox
+  /// without etcd cannot come back: the manifest is gone when the kubelet starts. If etcd does not end, the manifest
+  /// goes back.
   private static let stopText =
     "lives() { \(etcdText) | grep -q . || grep -q -s \":/kubepods.*[^a-z0-9]pod[0-9a-f]\\{32\\}\" /proc/[0-9]*/cgroup; }; "
     + "undo() { [ -z \"$moved\" ] || mv -f -- \"$2\" \"$1\"; echo \"$why\"; exit 1; }; "
@@ -133,9 +133,9 @@ struct MemberPod {
   // MARK: which pod runs
 
   /// Prints the pods, by their UIDs, in which an etcd with the member's name ($1) and data folder ($2) runs. A static
-  /// pod's UID is the hash of its manifest (kubernetes `pkg/kubelet/config/common.go`), 32 hexadecimal digits, and part of
-  /// the name of its cgroup whatever the driver. A kubelet of 1.20 may start the pod of the manifest before once again
-  /// while that of the new one comes up.
+  /// pod's UID is the hash of its manifest (kubernetes `pkg/kubelet/config/common.go`), 32 hexadecimal digits, and part
+  /// of the name of its cgroup whatever the driver. A kubelet of 1.20 may start the previous manifest's pod again while
+  /// that of the new one comes up.
   private static let instanceText = forEachEtcd(
     "while read -r l; do u=${l##*[!a-z0-9]pod}; u=${u%%[!0-9a-f]*}; [ ${#u} != 32 ] || { echo \"$u\"; break; }; "
       + "done <\"$p/cgroup\"")

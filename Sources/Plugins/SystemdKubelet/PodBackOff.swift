@@ -1,6 +1,6 @@
 internal import QuorateContracts
 
-/// Saves a member that restarts from waiting for its kubelet.
+/// Keeps a restarting member from waiting out its kubelet's back-off.
 ///
 /// A kubelet does not start a static pod while an earlier one of that name is still ending. It looks again only after
 /// 10 to 15 seconds (kubernetes `pkg/kubelet/pod_workers.go`, `allowPodStart`), and the member is down meanwhile. It
@@ -12,7 +12,7 @@ enum PodBackOff {
   /// The first kubelet that waits. Older ones start the new pod beside the one that ends.
   static let firstVersion = Version(1, 22)
 
-  /// A kubelet that was stopped stays so.
+  /// A stopped kubelet stays stopped.
   private static let restartText = "systemctl try-restart --no-block kubelet.service || true"
 
   /// For a manifest that was put back after its etcd had ended.
@@ -20,8 +20,8 @@ enum PodBackOff {
     ["sh", "-c", restartText], timeoutSeconds: 60, summary: "restart kubelet, so that it starts the member at once")
 
   /// Waits until no process is left in a static pod, and restarts the kubelet then. This kubelet runs no other pod. It
-  /// does nothing if another pod starts first, or if the pod outlives its 30 seconds of grace: then the change meant
-  /// nothing to the kubelet. $1 is the folder of processes.
+  /// does nothing if another pod starts first, or if the pod outlives its grace period of 30 seconds: then the kubelet
+  /// ignored the change. $1 is the folder of processes.
   private static let awaitText =
     "pods() { grep -h -s -o ':/kubepods.*[^a-z0-9]pod[0-9a-f]\\{32\\}' \"$1\"/[0-9]*/cgroup | grep -o '.\\{32\\}$'; }; "
     + "old=$(pods \"$1\"); now=$old; end=$(($(date +%s) + 35)); while [ -n \"$now\" ]; do "

@@ -1,23 +1,23 @@
 internal import QuorateContracts
 
-/// How it is found out why a member does not come up that is a static pod: by etcd's own log, the kubelet's journal, and what
-/// the container runtime says.
+/// How to find out why a member that runs as a static pod does not start: from etcd's own log, the kubelet's journal,
+/// and what the container runtime says.
 ///
-/// Nothing else tells: a standalone kubelet has no API server that would show its pods' states. It writes a pod's logs to
-/// `/var/log/pods/NAMESPACE_NAME_UID/CONTAINER/RESTARTS.log` (kubernetes `pkg/kubelet/kuberuntime/helpers.go`,
+/// There is no other source: a standalone kubelet has no API server that would show its pods' states. It writes a pod's
+/// logs to `/var/log/pods/NAMESPACE_NAME_UID/CONTAINER/RESTARTS.log` (kubernetes `pkg/kubelet/kuberuntime/helpers.go`,
 /// `BuildContainerLogsDirectory`).
 struct PodDiagnosis {
   let host: HostSpec
   /// The container runtime; nil: none was found.
   let runtime: ContainerRuntime?
-  /// What the host says of its runtime may be anything; an argument is one plain word.
+  /// The host may report anything as its endpoint; an argument must be one plain word.
   private var endpoint: String {
     let found = runtime?.endpoint ?? ""
     let isPlain = !found.isEmpty && found.utf8.allSatisfy { $0 > 32 && $0 < 127 }
     return isPlain ? found : "unix://" + ContainerRuntime.sockets[0].path
   }
 
-  /// The kubelet's journal of the time that matters.
+  /// The relevant part of the kubelet's journal.
   private static let journalText =
     "journalctl -q --no-pager -o cat -u kubelet.service --since=\"-${QUORATE_SECONDS:-300}s\" 2>/dev/null"
 
@@ -46,12 +46,14 @@ struct PodDiagnosis {
   /// runs is slow, and has not failed. $3 is etcd's refusal of its flags, which counts at once, and $4 the runtime's
   /// endpoint; the rest must be seen again and again:
   ///
-  /// - the kubelet waits 10 s after a container ended, then 20 s, 40 s (`pkg/kubelet/kuberuntime/kuberuntime_manager.go`,
-  ///   `doBackOff`). It counts wanted ends too: a member that was restarted twice within minutes is held back for 20 s
-  ///   before it has failed at all. Only a wait that grew since the start, or the longest one, says that etcd fails;
+  /// - the kubelet waits 10 s after a container ended, then 20 s, 40 s
+  ///   (`pkg/kubelet/kuberuntime/kuberuntime_manager.go`, `doBackOff`). It counts deliberate stops too: a member that
+  ///   was restarted twice within minutes is held back for 20 s before it has failed at all. Only a wait that grew
+  ///   since the start, or the longest one, says that etcd fails;
   /// - kubelet 1.20 starts the new pod at once, and the old one may need 30 s to end. Until then the new one ends because
   ///   its ports are taken, so the wait must grow twice. The old pod's log can be the newest one, so all are read;
-  /// - an image that cannot be pulled, a sandbox or container that cannot be made, is tried again as well: three times count;
+  /// - an image that cannot be pulled, a sandbox or container that cannot be made, is retried as well: three times
+  ///   count;
   /// - an unreadable manifest is reported every 20 s (`pkg/kubelet/config/file.go`).
   private static let failureText =
     "set -- \"$4\" \"$3\" \"$(\(MemberPod.searchText(name: "$1", folder: "$2")))\"; [ -z \"$3\" ] || exit 0; "

@@ -7,7 +7,7 @@ internal import QuorateSystemd
 /// A drop-in makes `kubelet.service` start the kubelet without an API server; the kubelet then runs the manifests in
 /// its folder. A host whose kubelet belongs to a Kubernetes cluster, or runs other static pods, is refused.
 public struct SystemdKubelet: ServiceManager {
-  /// How it is made.
+  /// Its name, its settings and how it is created.
   public static let registration = PluginRegistration(
     descriptor: PluginDescriptor(
       id: "systemd-kubelet", kind: .serviceManager, version: "0.1.0",
@@ -17,7 +17,7 @@ public struct SystemdKubelet: ServiceManager {
 
   private let settings: KubeletSettings
 
-  /// Makes the service manager.
+  /// Creates the service manager.
   ///
   /// - Parameter settings: The settings under `serviceManager.with`.
   /// - Throws: ``PluginError`` that names the setting at fault.
@@ -62,7 +62,7 @@ public struct SystemdKubelet: ServiceManager {
     return reply
   }
 
-  /// The kubelet goes back to what its package says.
+  /// Restores the kubelet's packaged configuration.
   private static let retirement = [
     SystemdUnit.reload,
     HostCommand(
@@ -88,7 +88,7 @@ public struct SystemdKubelet: ServiceManager {
         timeoutSeconds: 120, summary: "start kubelet again")
     ])
 
-  /// Whether something else runs than the files say, or nothing.
+  /// Whether the kubelet is not running, or not as its files say.
   static func needsActivation(unit: SystemdUnit, process: UnitProcess?, files: KubeletFiles) -> Bool {
     unit.activeState != "active" || unit.needsReload || unit.fileState == "disabled"
       || process?.command != files.command || process?.fingerprint != files.fingerprint

@@ -21,7 +21,7 @@ public struct UnitFile: ManifestWriter {
   /// The program as named in the configuration; nil: it is looked up.
   private let etcd: String?
 
-  /// Makes the writer.
+  /// Creates the writer.
   ///
   /// - Parameter etcd: etcd's absolute path on the hosts; nil: the first `etcd` in the host's search path.
   /// - Throws: ``PluginError`` if the path is not absolute or contains a line break.
@@ -79,7 +79,7 @@ public struct UnitFile: ManifestWriter {
     return reply
   }
 
-  /// Whether etcd is found if Quorate installs it.
+  /// Whether etcd would be found after Quorate installs it.
   private var isInstallable: Bool { etcd == nil || etcd == HostEtcd.installed }
 
   private func missingProgram(host: String, _ answers: ProbeAnswers) -> Finding {

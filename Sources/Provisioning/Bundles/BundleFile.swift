@@ -1,7 +1,7 @@
 internal import QuorateCore
 
-/// The files of a bundle, for hosts of sites without a network. What is needed is taken out into the cache and compared with the
-/// sum in the index; the rest of the bundle is not read.
+/// The files of a bundle, for sites without a network. Files are extracted into the cache as needed and verified
+/// against the index; the rest of the bundle is not read.
 struct BundleFile: ReleaseFiles {
   private let path: String
   private let members: ArchiveMembers

@@ -2,17 +2,17 @@ internal import FoundationEssentials
 internal import Glibc
 public import QuorateCore
 
-/// What a bundle has: its first file, `quorate-bundle.json`.
+/// A bundle's table of contents: its first file, `quorate-bundle.json`.
 public struct BundleIndex: Sendable, Codable, Hashable {
   /// A file of a bundle.
   public struct Entry: Sendable, Codable, Hashable {
     /// Its path in the bundle, which is its address without the scheme.
     public var place: String
-    /// The name of the image that it is an archive of; nil: it is another file.
+    /// The name of the image in this archive; nil if it is not an image.
     public var image: String?
     /// Its size in bytes.
     public var bytes: Int
-    /// The SHA-256 of its content, lower-case hexadecimal.
+    /// The SHA-256 of its content, lowercase hexadecimal.
     public var sha256: String
   }
 

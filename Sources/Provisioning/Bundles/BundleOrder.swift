@@ -1,6 +1,6 @@
 public import QuorateCore
 
-/// A bundle that is to be made: everything that hosts without a network need for a cluster.
+/// A request for a bundle: everything that hosts without a network need for a cluster.
 public struct BundleOrder: Sendable {
   /// The version of Kubernetes that the cluster is for.
   public var kubernetes: Version
@@ -8,10 +8,10 @@ public struct BundleOrder: Sendable {
   public var etcd: Version
   /// The hosts' processors, as registries name them: `amd64`, `arm64`.
   public var architecture: String
-  /// The URL of a mirror to fetch the files from; nil: the projects' servers.
+  /// The URL of a mirror to download the files from; nil: the projects' servers.
   public var mirror: String?
 
-  /// Makes an order.
+  /// Creates an order.
   ///
   /// - Parameter etcd: The version of etcd; nil: the one that kubeadm of that version deploys.
   /// - Throws: ``RunFailure`` if that version of Kubernetes is not known.
@@ -29,15 +29,15 @@ public struct BundleOrder: Sendable {
     self.mirror = mirror
   }
 
-  /// Fetches the files to this machine, and writes the bundle.
+  /// Downloads the files to this machine, and writes the bundle.
   ///
   /// - Parameters:
   ///   - path: The bundle's absolute path. It is `PATH.partial` until it is complete.
   ///   - isReplacing: Whether it may take another file's place.
   ///   - cacheFolder: Where the files are kept for the next time. An absolute path.
-  ///   - report: Told what is fetched. It is called on any thread.
+  ///   - report: Receives download progress. It is called on any thread.
   /// - Returns: What is in it.
-  /// - Throws: ``RunFailure`` if something cannot be fetched or written. What was fetched is kept.
+  /// - Throws: ``RunFailure`` if something cannot be downloaded or written. What was downloaded is kept.
   public func fill(
     _ path: String, isReplacing: Bool = false, cacheFolder: String,
     report: @escaping @Sendable (DownloadEvent) -> Void

@@ -8,7 +8,7 @@ struct BundleWriter: Sendable {
   let cache: DownloadCache
   let contents: BundleContents
 
-  /// Fetches what is missing, and writes the bundle. Until it is complete, it is called `PATH.partial`.
+  /// Downloads what is missing, and writes the bundle. Until it is complete, it is called `PATH.partial`.
   ///
   /// - Parameters:
   ///   - path: Its absolute path.
@@ -16,7 +16,7 @@ struct BundleWriter: Sendable {
   func write(to path: String, isReplacing: Bool) async throws(RunFailure) -> BundleIndex {
     var entries: [BundleIndex.Entry] = []
     func add(_ place: String, _ file: CachedFile, image: String? = nil) {
-      // Files of one release can share the text with their sums.
+      // Files of one release can share the text with their checksums.
       guard !entries.contains(where: { $0.place == place }) else { return }
       entries.append(BundleIndex.Entry(place: place, image: image, bytes: file.count, sha256: file.sha256))
     }
@@ -46,7 +46,7 @@ struct BundleWriter: Sendable {
     }
   }
 
-  /// Stops if the name is taken.
+  /// Throws if the file exists and may not be replaced.
   static func check(_ path: String, isReplacing: Bool) throws(RunFailure) {
     guard !isReplacing, OperatorFiles().exists(path) else { return }
     throw RunFailure(

@@ -23,7 +23,7 @@ enum Architecture: String, Sendable, CaseIterable {
         + "ETCD_UNSUPPORTED_ARCH=arm64 for its service")
   }
 
-  /// What a machine of another kind is told.
+  /// The finding for an unsupported processor.
   static func finding(about machine: String, host: String? = nil) -> Finding {
     Finding(
       .error, code: "install.machine", host: host, what: "there are no programs for the machine `\(machine)`",

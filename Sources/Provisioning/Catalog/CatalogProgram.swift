@@ -6,7 +6,7 @@ internal import QuorateCore
 enum CatalogProgram: String, Sendable, CaseIterable {
   case kubelet, containerd, runc, etcd
 
-  /// A file that a release brings to a host.
+  /// A file that a release installs on a host.
   struct Part: Sendable, Hashable {
     /// Its name in the release's archive; nil: the release is the file itself.
     var member: String?

@@ -1,6 +1,6 @@
 internal import QuorateCore
 
-/// A systemd unit that comes to a host with the programs of the catalog.
+/// A systemd unit that is installed with the programs of the catalog.
 ///
 /// Upstream's units are the model: `containerd.service` of containerd, and `kubelet.service` of kubernetes/release, which the
 /// packages of pkgs.k8s.io have. Comments in the units give the reasons.
@@ -11,9 +11,9 @@ struct InstalledUnit: Sendable, Hashable {
   let text: String
   /// Whether it is started at once, or only at the next boot and by its service manager.
   var startsNow = true
-  /// What runs before it is stopped for good.
+  /// Commands to run before it is removed.
   var beforeRemoval: [HostCommand] = []
-  /// What runs after it was stopped for good.
+  /// Commands to run after it is removed.
   var afterRemoval: [HostCommand] = []
 
   /// Its file.
@@ -56,8 +56,8 @@ struct InstalledUnit: Sendable, Hashable {
       beforeRemoval: RuntimeCommands.emptyContainerd, afterRemoval: [RuntimeCommands.unmount])
   }
 
-  /// The kubelet. As with its package, it does not start before someone has configured it: without a configuration it would
-  /// let everyone in on port 10250.
+  /// The kubelet. As with its package, it does not start before someone has configured it: without a configuration it
+  /// would allow anonymous access on port 10250.
   static let kubelet = InstalledUnit(
     name: "kubelet.service",
     text: """
@@ -105,7 +105,7 @@ struct InstalledUnit: Sendable, Hashable {
 
       """,
     afterRemoval: [
-      // Its units stopped when swap went off, and the target still wants them.
+      // Its units stopped when swap was turned off, and the target still wants them.
       HostCommand(["systemctl", "start", "swap.target"], timeoutSeconds: 60, summary: "turn swap on again")
     ])
 }

@@ -1,6 +1,6 @@
 internal import QuorateCore
 
-/// All that hosts may need for a Kubernetes version, whichever service manager they have: what a bundle is made of.
+/// Everything that hosts may need for a Kubernetes version, with any service manager: the contents of a bundle.
 ///
 /// ``KubernetesRelease`` knows which etcd and which sandbox image belong to a Kubernetes version.
 enum ReleaseCatalog {

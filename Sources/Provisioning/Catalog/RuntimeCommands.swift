@@ -1,6 +1,6 @@
 internal import QuorateCore
 
-/// What is done with a host's container runtime when programs and images come and go.
+/// Commands for a host's container runtime when programs and images are installed or removed.
 enum RuntimeCommands {
   /// Where archives of images wait for their import.
   static let imageFolder = "/var/lib/quorate/images"
@@ -44,10 +44,10 @@ enum RuntimeCommands {
     programText + "case $p in ctr) ctr ${a:+--address \"$a\"} --namespace k8s.io images rm --sync \"$@\" ;; "
     + "?*) $p rmi \"$@\" ;; esac >/dev/null 2>&1; true"
 
-  /// Ends what still runs in a containerd that is about to be removed. Its containers would go on without it.
+  /// Ends what still runs in a containerd that is about to be removed. Its containers would continue without it.
   ///
-  /// The kubelet's namespace has nothing but the member's pod, which `quorate reset` has stopped before. Containers of anyone else
-  /// are reason enough to stop here.
+  /// The kubelet's namespace has nothing but the member's pod, which `quorate reset` has stopped before. Anyone else's
+  /// containers stop the removal.
   static let emptyContainerd = [
     HostCommand(
       ["sh", "-c", othersText], timeoutSeconds: 60, summary: "look for other containers that use containerd"),

@@ -14,10 +14,10 @@ struct RuntimeVersions: Sendable, Hashable {
   var containerd: Version
   /// runc's.
   var runc: Version
-  /// What the catalog proposed before. A mirror without `versions.json` may have only those.
+  /// The catalog's previous versions. A mirror without `versions.json` may have only those.
   private var earlier: [CatalogProgram: Version] = [:]
 
-  /// Those that the catalog proposes.
+  /// The catalog's versions.
   init(kubernetes: Version) {
     if kubernetes < Version(1, 30) {
       containerd = Version(1, 7, 33)

@@ -2,14 +2,15 @@ internal import Glibc
 internal import QuorateCore
 internal import QuorateProcesses
 
-/// Takes single files out of archives, with the system's `tar`. They are kept by the archive's sum, so each is taken out once.
+/// Extracts single files from archives with the system's `tar`. They are cached by the archive's checksum, so each is
+/// extracted once.
 struct ArchiveMembers: Sendable {
   private let folder: CacheFolder
 
-  /// Makes a value for a cache. The files are kept in its folder `members`.
+  /// Creates a value for a cache. The files are kept in its folder `members`.
   init(folder: String) { self.folder = CacheFolder(folder) }
 
-  /// Takes regular files out of an archive.
+  /// Extracts regular files from an archive.
   ///
   /// - Parameters:
   ///   - names: Their paths in the archive: `bin/containerd`.
@@ -22,15 +23,15 @@ struct ArchiveMembers: Sendable {
     }
   }
 
-  /// Takes a file out of an archive, and checks its sum.
+  /// Extracts a file from an archive and verifies its checksum.
   ///
-  /// - Parameter sum: The file's SHA-256. It is kept by this sum, whichever archive it came from.
+  /// - Parameter checksum: The file's SHA-256. It is kept by this checksum, whichever archive it came from.
   func member(_ name: String, ofArchiveAt path: String, sum: String) async throws(RunFailure) -> CachedFile {
     try await CancellableWork.run { [self] stop throws(RunFailure) in
       let place = "members/\(sum)"
       let found = try take([name], outOf: path, into: place, stop)[name]
       if let found, found.sha256 == sum { return found }
-      // Otherwise it would be taken for the file again, even if the next archive has the right one.
+      // Otherwise it would be reused, even if the next archive has the right file.
       if let found { unlink(found.path) }
       throw RunFailure.wrongSum(
         "\(name) in \(path)", found: found?.sha256 ?? "unknown", expected: sum,
@@ -45,7 +46,7 @@ struct ArchiveMembers: Sendable {
     var paths: [String: String] = [:]
     for name in names { paths[name] = try folder.path(of: "\(place)/\(name)") }
     if let kept = kept(paths) { return kept }
-    // This is only a lock, and nothing is written to it. A file that was taken out counts once its sum is recorded.
+    // This is only a lock; nothing is written to it. An extracted file counts once its checksum is recorded.
     let lock = try LockedPartial(for: root, stop)
     defer { lock.release() }
     if let kept = kept(paths) { return kept }

@@ -3,10 +3,10 @@ internal import QuorateCore
 internal import QuoratePKI
 internal import Synchronization
 
-/// The folder that keeps what was fetched. It has the same tree as a mirror and a bundle; images, and what was taken out of
-/// archives, have folders of their own.
+/// The download cache. It has the same tree as a mirror and a bundle; images, and extracted files, have folders of
+/// their own.
 ///
-/// A file with its final name is whole. Its sum is worked out once, and again if the file changes.
+/// A file with its final name is complete. Its checksum is computed once, and again if the file changes.
 final class CacheFolder: Sendable {
   /// Its absolute path.
   let path: String
@@ -25,7 +25,7 @@ final class CacheFolder: Sendable {
   /// Names a folder. It is made when it is needed.
   init(_ path: String) { self.path = path }
 
-  /// Where something is kept. Its folder exists afterwards.
+  /// The path for a cache entry. Creates its folder.
   ///
   /// - Throws: ``RunFailure`` if the place would be outside the cache, or other users may write there.
   func path(of place: String) throws(RunFailure) -> String {
@@ -39,7 +39,7 @@ final class CacheFolder: Sendable {
     OperatorFiles.makeFolders(full.split(separator: "/").dropLast().map { "/" + $0 }.joined())
     var status = stat()
     guard stat(path, &status) == 0 else { throw .notStored(path, error: errno) }
-    // Anyone who can write here could change a file together with its sum.
+    // Anyone who can write here could change a file together with its checksum.
     guard status.st_uid == geteuid() || status.st_uid == 0, status.st_mode & 0o022 == 0 else {
       throw RunFailure(
         code: "install.file", what: "cannot keep files in \(path)", why: "other users can write there",
@@ -48,7 +48,7 @@ final class CacheFolder: Sendable {
     return full
   }
 
-  /// A file, with the sum of what is in it now; nil if there is none. Blocks while it is read.
+  /// A file, with the checksum of what is in it now; nil if there is none. Blocks while it is read.
   func file(at path: String) -> CachedFile? {
     let descriptor = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK)
     guard descriptor >= 0 else { return nil }
@@ -72,7 +72,7 @@ final class CacheFolder: Sendable {
     return file
   }
 
-  /// Keeps the sum of a file that was made here, in a file next to it.
+  /// Keeps the checksum of a file that was made here, in a file next to it.
   func record(_ file: CachedFile) throws(RunFailure) {
     let text = PublishedSums.text(file.sha256, of: Self.name(file.path))
     try OperatorFiles().replace(SecretBytes(Array(text.utf8)), at: file.path + Self.recordSuffix, mode: 0o600)

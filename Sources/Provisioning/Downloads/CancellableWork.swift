@@ -2,8 +2,8 @@ internal import Glibc
 internal import QuorateCore
 internal import QuorateProcesses
 
-/// Work that blocks: downloads, programs of this machine, sums of large files. Each piece has a thread of its own, and is told
-/// to end when its task is cancelled.
+/// Blocking work: downloads, local programs, checksums of large files. Each runs on its own thread, and is told to stop
+/// when its task is cancelled.
 enum CancellableWork {
   /// Runs a piece of work.
   ///

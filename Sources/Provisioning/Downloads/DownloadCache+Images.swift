@@ -10,7 +10,7 @@ extension DownloadCache {
     return "images/\(architecture)/\(name.replacing(":", with: "@")).tar"
   }
 
-  /// Fetches an image with `skopeo`; nil if that is not installed.
+  /// Downloads an image with `skopeo`; nil if that is not installed.
   func image(_ name: String, architecture: String) async throws(RunFailure) -> CachedFile? {
     guard let place = Self.place(ofImage: name, architecture: architecture) else { return nil }
     return try await CancellableWork.run { [self] stop throws(RunFailure) in
@@ -25,7 +25,7 @@ extension DownloadCache {
     if let kept = cachedImage(name, path) { return kept }
     let partial = try LockedPartial(for: path, stop)
     defer { partial.release() }
-    // Another run may have fetched it while this one waited.
+    // Another run may have downloaded it while this one waited.
     if let kept = cachedImage(name, path) { return kept }
     // skopeo cannot continue with half an archive.
     try partial.renew()

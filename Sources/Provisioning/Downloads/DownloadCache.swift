@@ -5,25 +5,26 @@ internal import Synchronization
 
 /// Files of releases from the projects' servers or a mirror, and images from their registries, kept in a folder of this machine.
 ///
-/// The folder has the same tree as a mirror. Next to each file is the text with its sum, as it was published, so what is there
-/// is checked again in each run, without the network. Files from a mirror are kept apart, because their sums come from it too.
+/// The folder has the same tree as a mirror. Next to each file is the text with its checksum, as it was published, so
+/// what is there is checked again in each run, without the network. Files from a mirror are kept apart, because their
+/// checksums come from it too.
 final class DownloadCache: ReleaseFiles {
   /// Where the files are.
   let folder: CacheFolder
   let report: @Sendable (DownloadEvent) -> Void
-  /// How `skopeo` is started, which fetches images.
+  /// How `skopeo` is started, which downloads images.
   let skopeo: [String]
   private let mirror: String?
   private let silence: Int
   private let known = Mutex(Known())
 
   private struct Known {
-    /// What this run has already fetched or checked. It is reported only once.
+    /// What this run has already downloaded or checked. It is reported only once.
     var places: Set<String> = []
     var versions: [String: String]?
   }
 
-  /// How often a transfer may be interrupted before it is given up.
+  /// How many times an interrupted download is retried.
   private static let maxInterruptions = 5
 
   /// Names a cache; nothing is read or written yet.
@@ -31,9 +32,9 @@ final class DownloadCache: ReleaseFiles {
   /// - Parameters:
   ///   - folder: Its absolute path.
   ///   - mirror: The URL below which a mirror has the files' places; nil: the projects' own servers.
-  ///   - silence: The number of seconds without a byte after which a connection is given up.
+  ///   - silence: The number of seconds without a byte after which a connection times out.
   ///   - skopeo: How `skopeo` is started.
-  ///   - report: Told what is fetched. It is called on any thread, also of several files at a time.
+  ///   - report: Receives download progress. It is called on any thread, also of several files at a time.
   init(
     folder: String, mirror: String?, silence: Int = 30, skopeo: [String] = ["skopeo"],
     report: @escaping @Sendable (DownloadEvent) -> Void
@@ -93,7 +94,7 @@ final class DownloadCache: ReleaseFiles {
     return versions
   }
 
-  /// The text with the sum of a file that ``file(_:)`` has returned, as it was published.
+  /// The text with the checksum of a file that ``file(_:)`` has returned, as it was published.
   func sums(of file: ReleaseFile) async throws(RunFailure) -> CachedFile {
     try await CancellableWork.run { [folder] _ throws(RunFailure) in
       let path = try folder.path(of: file.sums)
@@ -107,14 +108,14 @@ extension DownloadCache {
   /// Whether this run has not reported a place before. It counts as reported from now on.
   func isNew(_ place: String) -> Bool { known.withLock { $0.places.insert(place).inserted } }
 
-  /// Fetches a file if it is not here, or is not right.
+  /// Downloads a file if it is missing or has the wrong checksum.
   private func take(_ file: ReleaseFile, _ stop: CallStop) throws(RunFailure) -> CachedFile {
     let path = try folder.path(of: file.place)
     if let kept = try cachedFile(file, path) { return kept }
     let progress = DownloadProgress(name: file.name, report: report)
     let partial = try LockedPartial(for: path, stop, whileWaiting: { progress.tell(received: $0, total: nil) })
     defer { partial.release() }
-    // Another run may have fetched it while this one waited.
+    // Another run may have downloaded it while this one waited.
     if let kept = try cachedFile(file, path) { return kept }
     let text = String(decoding: try fetchText(at: file.sums, stop), as: UTF8.self)
     guard let sum = PublishedSums.sum(of: file.name, in: text) else {
@@ -131,7 +132,7 @@ extension DownloadCache {
     return CachedFile(path: path, sha256: sum, count: count)
   }
 
-  /// A file that is here, and as it was published; nil: it must be fetched.
+  /// A cached file with the published checksum; nil: it must be downloaded.
   private func cachedFile(_ file: ReleaseFile, _ path: String) throws(RunFailure) -> CachedFile? {
     let sums = try folder.path(of: file.sums)
     guard let stored = folder.file(at: path), let text = try? OperatorFiles().read(sums, limit: Self.longestText),
@@ -145,10 +146,10 @@ extension DownloadCache {
     return stored
   }
 
-  /// The longest text that is read from a server, in bytes. Kubernetes' own list of sums has 100 KB.
+  /// The longest text that is read from a server, in bytes. Kubernetes' own list of checksums has 100 KB.
   private static let longestText = 1 << 20
 
-  /// Fetches a text that has no published sum. It is kept for the next run, and for bundles.
+  /// Downloads a text that has no published checksum. It is kept for the next run, and for bundles.
   private func fetchText(at place: String, _ stop: CallStop) throws(RunFailure) -> [UInt8] {
     let path = try folder.path(of: place)
     let partial = try LockedPartial(for: path, stop)
@@ -157,14 +158,14 @@ extension DownloadCache {
     try partial.empty()
     try fill(partial, from: place, sum: nil, nil, stop)
     try partial.place()
-    // A longer text is something else. It counts as empty, so no sum and no versions are found in it.
+    // A longer text is something else. It counts as empty, so no checksum and no versions are found in it.
     return (try? OperatorFiles().read(path, limit: Self.longestText)) ?? []
   }
 
-  /// Fetches what is missing of a file, until it is whole and right.
+  /// Downloads the rest of a file, until it is complete and has the right checksum.
   ///
   /// - Parameters:
-  ///   - sum: Its published SHA-256; nil: there is none.
+  ///   - checksum: Its published SHA-256; nil: there is none.
   ///   - progress: Told how far it is; nil: it is small.
   private func fill(
     _ partial: LockedPartial, from place: String, sum: String?, _ progress: DownloadProgress?, _ stop: CallStop
@@ -231,7 +232,7 @@ extension DownloadCache {
   }
 }
 
-/// Tells how far a file is, ten times a second at most.
+/// Reports a download's progress, at most ten times a second.
 private final class DownloadProgress {
   private let name: String
   private let report: @Sendable (DownloadEvent) -> Void

@@ -1,9 +1,9 @@
-/// What is reported while files are fetched to this machine. It comes on any thread.
+/// What is reported while files are downloaded to this machine. It comes on any thread.
 public enum DownloadEvent: Sendable, Hashable {
-  /// So many bytes of a file are there, the ones of an earlier run included. Total: of the whole file; nil: not known.
+  /// This many bytes have arrived, including those from an earlier run. `total` is the file's size; nil if unknown.
   case progress(name: String, received: Int, total: Int?)
-  /// A file was fetched and is right.
+  /// A file was downloaded and verified.
   case fetched(name: String, bytes: Int, seconds: Double)
-  /// A file was here already, and is right.
+  /// A file was found in the cache and verified.
   case kept(name: String)
 }

@@ -1,7 +1,7 @@
 internal import Glibc
 internal import QuorateCore
 
-/// What can go wrong while files are fetched, in words for the user.
+/// The errors of downloads.
 extension RunFailure {
   /// The task was cancelled. What has come so far is kept.
   static let downloadCancelled = RunFailure(
@@ -25,7 +25,7 @@ extension RunFailure {
   /// The server answers, but not with the file.
   static func refused(_ address: String, status: Int) -> RunFailure {
     RunFailure(
-      code: refusedCode, what: "the server does not give out \(address)", why: "it answers with status \(status)",
+      code: refusedCode, what: "the server refuses to send \(address)", why: "it answers with status \(status)",
       fix: status == 407
         ? "name the proxy's user and password in https_proxy"
         : "try again later, or name a mirror (install.mirror)")
@@ -46,10 +46,10 @@ extension RunFailure {
       fix: "check the address and the port of the mirror and of the proxy")
   }
 
-  /// The connection ended again and again, or without a byte.
+  /// The connection was lost repeatedly, or before any byte arrived.
   static func lost(_ address: String, why: String, received: Int) -> RunFailure {
     RunFailure(
-      code: "install.interrupted", what: "\(address) does not arrive whole", why: why,
+      code: "install.interrupted", what: "the download of \(address) was interrupted", why: why,
       fix: received > 0
         ? "run the same command again: it continues after the \(received) bytes that are here" : "try again later")
   }
@@ -61,10 +61,10 @@ extension RunFailure {
       why: "its SHA-256 is \(found), and should be \(expected)", fix: fix)
   }
 
-  /// The published text does not have a file's sum.
+  /// The published text does not have a file's checksum.
   static func noSum(of name: String, at address: String) -> RunFailure {
     RunFailure(
-      code: "install.no-sum", what: "nobody says what \(name) should be", why: "\(address) does not have its SHA-256",
+      code: "install.no-sum", what: "there is no checksum for \(name)", why: "\(address) does not have its SHA-256",
       fix: "open the address in a browser: a login page may answer in its place, or the mirror has another text there")
   }
 

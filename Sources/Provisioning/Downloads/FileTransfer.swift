@@ -10,7 +10,7 @@ internal import QuorateProcesses
 final class FileTransfer {
   /// How a request ended.
   enum Outcome: Sendable, Hashable {
-    /// The server sent all that there is.
+    /// The server sent the whole file.
     case whole
     /// It answered with this status, and not with the file.
     case refused(status: Int)
@@ -22,7 +22,7 @@ final class FileTransfer {
     case lost(why: String)
     /// The bytes could not be written: an `errno`.
     case notWritten(Int32)
-    /// It was stopped, because no one waits for it any longer.
+    /// It was cancelled.
     case stopped
   }
 
@@ -52,13 +52,13 @@ final class FileTransfer {
     lastMove = clock.now
   }
 
-  /// Fetches a file, or the rest of it.
+  /// Downloads a file, or the rest of it.
   ///
   /// - Parameters:
   ///   - url: Its address. If that begins with `https`, no redirect to an unencrypted address is followed.
   ///   - descriptor: The file to write to. If the server cannot send only the rest, the whole file is written again.
   ///   - start: How many bytes are already there.
-  ///   - silence: The number of seconds without a byte after which it is given up.
+  ///   - silence: The number of seconds without a byte after which it times out.
   func fetch(_ url: String, to descriptor: Int32, from start: Int, silence: Int) -> Outcome {
     (self.descriptor, self.start, position, writeError) = (descriptor, start, nil, 0)
     (self.silence, lastMove, isSilent) = (silence, clock.now, false)

@@ -1,8 +1,9 @@
 /// The text that a project publishes with a release, with the SHA-256 of its files.
 enum PublishedSums {
-  /// The sum of one file, in lower-case hexadecimal; nil: the text does not have it.
+  /// The checksum of one file, in lowercase hexadecimal; nil: the text does not have it.
   ///
-  /// A line is `SUM  NAME` or `SUM *NAME`, as `sha256sum` writes it. A text with a sum and no name is for any file.
+  /// A line is `SUM  NAME` or `SUM *NAME`, as `sha256sum` writes it. A text with a checksum and no name is for any
+  /// file.
   static func sum(of name: String, in text: String) -> String? {
     let lines = text.split(whereSeparator: \.isNewline).map { line in
       line.split(separator: " ", omittingEmptySubsequences: true)

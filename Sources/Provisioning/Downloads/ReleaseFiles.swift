@@ -2,13 +2,13 @@ internal import QuorateCore
 
 /// Where files of releases come from: the projects' servers, a mirror of them, or a bundle.
 protocol ReleaseFiles: Sendable {
-  /// A file, on this machine and checked against its published sum. It is fetched once.
+  /// A file, on this machine and checked against its published checksum. It is downloaded once.
   func file(_ file: ReleaseFile) async throws(RunFailure) -> CachedFile
 
   /// Whether a failure of ``file(_:)`` means that this source does not have the file.
   func isAbsence(_ failure: RunFailure) -> Bool
 
-  /// A container image as an archive that `ctr images import` reads; nil: none can be had here, and the hosts pull it
+  /// A container image as an archive that `ctr images import` reads; nil: none is available here, and the hosts pull it
   /// themselves.
   ///
   /// - Parameter architecture: As registries name it: `amd64`.
@@ -21,7 +21,7 @@ protocol ReleaseFiles: Sendable {
   /// Where a file comes from, for the plan: `dl.k8s.io`, `the bundle site.quorate`.
   func origin(of file: ReleaseFile) -> String
 
-  /// Likewise of an image.
+  /// The same for an image.
   func origin(ofImage name: String) -> String
 }
 
@@ -46,8 +46,8 @@ extension ReleaseFiles {
 struct ReleaseFile: Sendable, Codable, Hashable {
   /// Its address without the scheme: `dl.k8s.io/release/v1.33.4/bin/linux/amd64/kubelet`.
   var place: String
-  /// The address of the text with its SHA-256, likewise. Either the sum alone, or a line for each file, which begins with the sum
-  /// and ends with the file's name.
+  /// The address of the text with its SHA-256, likewise. Either the checksum alone, or a line for each file, which
+  /// begins with the checksum and ends with the file's name.
   var sums: String
   /// What mirrors and bundles that were filled for an earlier Quorate have instead, the best first.
   var substitutes: [ReleaseFile] = []
@@ -67,7 +67,7 @@ struct ReleaseFile: Sendable, Codable, Hashable {
 struct CachedFile: Sendable, Codable, Hashable {
   /// Its absolute path.
   var path: String
-  /// The SHA-256 of its content, lower-case hexadecimal.
+  /// The SHA-256 of its content, lowercase hexadecimal.
   var sha256: String
   /// Its size in bytes.
   var count: Int

@@ -2,8 +2,8 @@ internal import QuorateCore
 
 /// Lets hosts install packages of their distribution, with apt or dnf. Nothing comes from this machine but the script that does it.
 ///
-/// What is installed there, and from which repository, only the host knows. So the script chooses the releases, and keeps the names
-/// of the packages that it has installed, to remove these and no others.
+/// Only the host knows what is installed there, and from which repository. So the script chooses the releases, and
+/// keeps the names of the packages that it has installed, to remove these and no others.
 struct PackageSupply: ProgramSupply {
   /// Where the script is on a host. The list of packages is beside it.
   private static let script = HostLayout().quorateFolder + "/packages.sh"

@@ -2,17 +2,17 @@ internal import Glibc
 internal import QuorateCore
 internal import Synchronization
 
-/// The files that plans promise to hosts, by the sums of their contents.
+/// The files that plans will install on hosts, by checksum.
 ///
-/// A saved plan has the sums alone, and another run may carry it out. So the cache has a link for each sum. A host compares what
-/// arrives with the sum; a link to a file that has changed since does no harm.
+/// A saved plan has the checksums alone, and another run may carry it out. So the cache has a link for each checksum. A
+/// host compares what arrives with the checksum; a link to a file that has changed since does no harm.
 final class PlannedFiles: Sendable {
   private let folder: String?
   private let known = Mutex<[String: CachedFile]>([:])
 
-  /// Makes an empty collection.
+  /// Creates an empty collection.
   ///
-  /// - Parameter cacheFolder: The cache; nil: what is promised is forgotten with this value.
+  /// - Parameter cacheFolder: The cache; nil: the files are remembered in memory only.
   init(cacheFolder: String?) { folder = cacheFolder.map { $0 + "/planned" } }
 
   /// Keeps a file for hosts that are to get it.
@@ -25,10 +25,10 @@ final class PlannedFiles: Sendable {
     if symlink(file.path, link) != 0, errno == EEXIST, unlink(link) == 0 { _ = symlink(file.path, link) }
   }
 
-  /// Opens the file with a sum at its first byte; the caller closes the descriptor.
+  /// Opens the file with a checksum at its first byte; the caller closes the descriptor.
   ///
   /// - Returns: The descriptor, and the size in bytes.
-  /// - Throws: ``RunFailure`` if it was never promised, or is gone.
+  /// - Throws: ``RunFailure`` if no plan has it, or is gone.
   func open(_ sum: String) throws(RunFailure) -> (descriptor: Int32, count: Int) {
     let isSum = sum.utf8.count == 64 && sum.utf8.allSatisfy { (48...57).contains($0) || (97...102).contains($0) }
     let link = folder.flatMap { isSum ? $0 + "/" + sum : nil }

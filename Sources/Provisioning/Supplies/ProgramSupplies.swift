@@ -2,13 +2,13 @@ public import QuorateCore
 
 /// The sources of programs that come with Quorate.
 public enum ProgramSupplies {
-  /// Makes the one that a configuration, or `--install`, names. Nothing is fetched yet.
+  /// Makes the one that a configuration, or `--install`, names. Nothing is downloaded yet.
   ///
   /// - Parameters:
   ///   - spec: The source. ``InstallationSpec/Source/hosts`` installs nothing, but anyone who asks for a supply wants one: it gives
   ///     the projects' releases.
-  ///   - cacheFolder: Where this machine keeps what it has fetched. An absolute path.
-  ///   - report: Told what is fetched. It is called on any thread.
+  ///   - cacheFolder: Where this machine keeps what it has downloaded. An absolute path.
+  ///   - report: Receives download progress. It is called on any thread.
   /// - Throws: ``RunFailure`` if a bundle is wanted and none is named.
   public static func make(
     _ spec: InstallationSpec, cacheFolder: String, report: @escaping @Sendable (DownloadEvent) -> Void

@@ -1,10 +1,11 @@
 internal import QuorateCore
 
-/// Brings programs as their projects publish them, whether from their servers, from a mirror, or from a bundle.
+/// Installs programs as their projects publish them, whether from their servers, from a mirror, or from a bundle.
 ///
-/// The operator's machine fetches and checks each file once. Hosts get them over their connection and need no way out.
+/// The operator's machine downloads and checks each file once. Hosts get them over their connection and need no
+/// internet access.
 struct ReleaseSupply: ProgramSupply {
-  /// Gets files out of an archive, by their names there.
+  /// Extracts files from an archive by name.
   typealias Unpacking =
     @Sendable (_ names: [String], _ archive: CachedFile) async throws(RunFailure) -> [String: CachedFile]
 
@@ -15,11 +16,11 @@ struct ReleaseSupply: ProgramSupply {
   private let unpack: Unpacking
   private let planned: PlannedFiles
 
-  /// Makes a supply.
+  /// Creates a supply.
   ///
   /// - Parameters:
   ///   - files: Where release files come from.
-  ///   - cacheFolder: Where this machine keeps what it has fetched; nil: nowhere.
+  ///   - cacheFolder: Where this machine keeps what it has downloaded; nil: nowhere.
   ///   - unpack: What gets programs out of their archives.
   init(files: any ReleaseFiles, cacheFolder: String? = nil, unpack: @escaping Unpacking) {
     self.files = files
@@ -27,11 +28,11 @@ struct ReleaseSupply: ProgramSupply {
     planned = PlannedFiles(cacheFolder: cacheFolder)
   }
 
-  /// Likewise, with the system's `tar`.
+  /// Creates a supply that uses the system's `tar`.
   ///
   /// - Parameters:
   ///   - files: Where release files come from.
-  ///   - cacheFolder: Where this machine keeps what it has fetched. An absolute path.
+  ///   - cacheFolder: Where this machine keeps what it has downloaded. An absolute path.
   init(files: any ReleaseFiles, cacheFolder: String) {
     let archives = ArchiveMembers(folder: cacheFolder)
     self.init(files: files, cacheFolder: cacheFolder) {
@@ -89,7 +90,7 @@ struct ReleaseSupply: ProgramSupply {
     try planned.open(slot.hasPrefix(Self.slotPrefix) ? String(slot.dropFirst(Self.slotPrefix.count)) : "")
   }
 
-  /// Fetches a program, and adds those of its files that go to the host.
+  /// Downloads a program, and adds those of its files that go to the host.
   private func add(
     _ program: CatalogProgram, _ version: Version, _ architecture: Architecture, from wanted: ReleaseFile,
     to result: inout HostInstallation
@@ -118,7 +119,7 @@ struct ReleaseSupply: ProgramSupply {
         name: program.rawValue, version: "v\(version)", bytes: bytes, origin: files.origin(of: release)))
   }
 
-  /// Fetches images, and adds them and their import.
+  /// Downloads images, and adds them and their import.
   private func add(
     _ images: [String], on system: HostSystem, _ architecture: Architecture, to result: inout HostInstallation
   ) async throws(RunFailure) {

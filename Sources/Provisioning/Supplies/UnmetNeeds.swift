@@ -1,12 +1,12 @@
 internal import QuorateCore
 
-/// What a host lacks, as far as a supply can bring it. The host's service manager decides whether a program that is already there
-/// will do: the need is met then, and nothing is brought.
+/// What a host lacks that a supply can install. The host's service manager decides whether a program that is already
+/// there is good enough; if so, the need is met.
 struct UnmetNeeds {
-  /// A program that is to be brought.
+  /// A program to install.
   struct Program: Hashable {
     var program: CatalogProgram
-    /// The release that the member is made for; nil: any that works with the other programs.
+    /// The release that the member needs; nil: any compatible one.
     var version: Version?
   }
 
@@ -16,7 +16,7 @@ struct UnmetNeeds {
   private(set) var images: [String] = []
   /// Whether swap must be turned off.
   private(set) var hasSwap = false
-  /// What cannot be brought.
+  /// What cannot be installed.
   private(set) var findings: [Finding] = []
 
   /// Sorts the needs of a host.
@@ -53,7 +53,7 @@ extension CatalogProgram {
 }
 
 extension Finding {
-  /// That the host's container runtime gets images by itself.
+  /// A note that the host's container runtime pulls the images itself.
   static func pulled(_ images: [String], by host: String) -> Finding {
     Finding(
       .note, code: "install.images", host: host, what: "the host pulls \(images.joined(separator: ", ")) itself",

@@ -6,7 +6,7 @@ package struct ManagedFlag: Sendable {
   package let why: String
   private let setting: String
 
-  /// What to do instead.
+  /// The fix to suggest.
   package func fix(dataFolderKey: String) -> String {
     setting == "DATA"
       ? "remove it, and set `\(dataFolderKey)`" : setting.isEmpty ? "remove it" : "remove it, \(setting)"

@@ -1,6 +1,6 @@
 internal import QuorateContracts
 
-/// Finds the name that a writer most likely meant.
+/// Finds the name that the user most likely meant.
 public enum NearestName {
   /// The candidate that is most similar to a name; nil if none is similar enough. At most a third of the letters may
   /// differ.

@@ -55,7 +55,7 @@ package enum PathCheck {
 
   static func isWithin(_ path: String, _ folder: String) -> Bool { path == folder || path.hasPrefix(folder + "/") }
 
-  /// An absolute path without `.`, `..`, repeated and trailing slashes, by its text alone.
+  /// Normalizes an absolute path lexically: removes `.`, `..`, and repeated and trailing slashes.
   package static func normalized(_ path: String) -> String {
     var parts: [Substring] = []
     for part in path.split(separator: "/") {

@@ -2,7 +2,7 @@ internal import QuorateConfiguration
 public import QuorateCore
 
 extension SchemaObject {
-  /// The settings as an outside plugin gets them: missing ones have their defaults, and each `path` is absolute,
+  /// The settings as an external plugin gets them: missing ones have their defaults, and each `path` is absolute,
   /// because the plugin runs in another folder than the configuration's.
   ///
   /// - Parameters:
@@ -12,7 +12,7 @@ extension SchemaObject {
     guard var values = settings.object ?? (settings == .null ? [:] : nil) else { return settings }
     for key in keys {
       var value = values[key.name] ?? .null
-      // A variable in it is for people: it is not replaced here.
+      // A variable in a default is documentation, and is not expanded here.
       if value == .null, !key.isSecret, let text = key.defaultText, !text.contains("$") {
         value = SettingsValue(default: text, of: key.type) ?? .null
       }

@@ -1,16 +1,16 @@
 public import QuorateCore
 public import QuoratePluginHost
 
-/// How a plugin from outside becomes a plugin of each kind: **the one place** that a kind's adaptor is named at.
+/// Adapts an external plugin to each kind of plugin: **the only place** that names a kind's adapter.
 public enum OutsideFactories {
-  /// Makes the other side of a plugin from its settings.
+  /// Creates the proxy for a plugin from its settings.
   public typealias MakeRemote = @Sendable (SettingsValue, PluginContext) -> RemotePlugin
 
   /// The factory of a kind.
   ///
   /// - Parameters:
-  ///   - kind: What the plugin is to be.
-  ///   - remote: Makes the other side.
+  ///   - kind: The kind to run the plugin as.
+  ///   - remote: Creates the proxy.
   public static func factory(of kind: PluginKind, remote: @escaping MakeRemote) -> PluginRegistration.Factory {
     switch kind {
     case .certIssuer:
@@ -45,7 +45,7 @@ public enum OutsideFactories {
   /// - Parameters:
   ///   - bundled: The plugin that does the work. A transport and a snapshot store cannot be wrapped: they are made
   ///     as they are.
-  ///   - remote: Makes the other side.
+  ///   - remote: Creates the proxy.
   public static func factory(
     wrapping bundled: PluginRegistration, remote: @escaping MakeRemote
   ) -> PluginRegistration.Factory {

@@ -3,8 +3,7 @@ public import QuorateCore
 public import QuoratePluginHost
 internal import QuoratePluginMessages
 
-/// The plugins from outside as a run takes them: registrations like those of the bundled ones, and why
-/// some could not be registered.
+/// The external plugins of a run: registrations like those of the bundled ones, and why some could not be registered.
 public struct OutsidePlugins: Sendable {
   /// Those that can be used, one for each kind that a plugin can be.
   public var registrations: [PluginRegistration]
@@ -21,13 +20,13 @@ public struct OutsidePlugins: Sendable {
     var remote: OutsideFactories.MakeRemote
   }
 
-  /// Makes registrations. Nothing is loaded before a plugin is asked its first question.
+  /// Makes registrations. Nothing is loaded before a plugin's first call.
   ///
   /// - Parameters:
   ///   - catalog: What was found.
   ///   - loader: Loads it.
   ///   - running: Records each plugin that is made; the user of the plugins closes them at the end.
-  ///   - tell: Takes what a plugin says for people, with its name, on any thread.
+  ///   - tell: Receives a plugin's log lines, with its name, on any thread.
   public init(
     _ catalog: PluginCatalog, loader: PluginLoader, running: RunningPlugins = RunningPlugins(),
     tell: @escaping @Sendable (String, PluginLogLine) -> Void = { _, _ in }
@@ -53,8 +52,8 @@ public struct OutsidePlugins: Sendable {
     }
   }
 
-  /// The bundled plugins and these. Whatever name is found outside, usable or not, the bundled plugin of that name and
-  /// kind does not take its place.
+  /// The bundled plugins and these. An external plugin, usable or not, shadows the bundled plugin of the same name and
+  /// kind.
   public func with(_ bundled: [PluginRegistration]) -> [PluginRegistration] {
     let outside = registrations
     return bundled.filter { own in

@@ -4,9 +4,9 @@ public import QuorateCore
 public import QuoratePluginHost
 internal import QuoratePluginMessages
 
-/// Loads plugins that were found: opens the file, checks whose it is and what its sum is, and starts just that open file.
+/// Loads discovered plugins: opens the file, checks its owner and checksum, and starts that same open file.
 public struct PluginLoader: Sendable {
-  /// The sums that plugins must have.
+  /// The checksums that plugins must have.
   public enum Sums: Sendable {
     /// There is no lock file.
     case none
@@ -18,27 +18,27 @@ public struct PluginLoader: Sendable {
 
   /// The version of Quorate.
   public var hostVersion: String
-  /// The sums that plugins must have.
+  /// The checksums that plugins must have.
   public var sums: Sums
   /// Which plugins are not loaded.
   public var quarantine: Quarantine
-  /// What is started as `quorate plugin-host`.
+  /// The program to run as `quorate plugin-host`.
   public var program: String
   /// The options with which another command finds the same plugins and the same lock file, for commands that the user
   /// is advised to type: empty, or options with a space before them.
   public var arguments = ""
-  /// Within which time a plugin must be loaded and say who it is.
+  /// The timeout for a plugin to load and identify itself.
   public var loading = Duration.seconds(10)
   /// Called before a library is loaded into this process.
   public var preparesProcess: @Sendable () -> Void = {}
 
-  /// Makes a loader.
+  /// Creates a loader.
   ///
   /// - Parameters:
   ///   - hostVersion: The version of Quorate.
-  ///   - sums: The sums that plugins must have.
+  ///   - checksums: The checksums that plugins must have.
   ///   - quarantine: Which plugins are not loaded.
-  ///   - program: What is started as `quorate plugin-host`; this program.
+  ///   - program: The program to run as `quorate plugin-host`; this program.
   public init(hostVersion: String, sums: Sums, quarantine: Quarantine, program: String = "/proc/self/exe") {
     self.hostVersion = hostVersion
     self.sums = sums
@@ -50,9 +50,9 @@ public struct PluginLoader: Sendable {
   ///
   /// - Parameters:
   ///   - plugin: What was found.
-  ///   - kind: What it is to be.
+  ///   - kind: The kind to run it as.
   ///   - secrets: The source of secrets that the plugin asks for; nil: there are none.
-  ///   - log: Takes what the plugin writes for people, on any thread.
+  ///   - log: Receives the plugin's log lines, on any thread.
   /// - Throws: ``PluginFault`` when it may not be loaded, cannot be, or is not what its manifest says.
   public func start(
     _ plugin: FoundPlugin, as kind: PluginKind, secrets: (any SecretSource)? = nil,
@@ -94,12 +94,12 @@ public struct PluginLoader: Sendable {
     try await PluginFault.onThread(of: plugin.name) { () throws(PluginFault) in try open(plugin) }
   }
 
-  /// Asks a plugin who it is, in a process of its own wherever it is to run, and ends it.
+  /// Starts a plugin in its own process, whatever its isolation, to get its identity, and stops it.
   ///
   /// - Parameters:
   ///   - plugin: What was found.
-  ///   - kind: What it is to be.
-  ///   - log: Takes what the plugin writes for people, on any thread.
+  ///   - kind: The kind to run it as.
+  ///   - log: Receives the plugin's log lines, on any thread.
   /// - Throws: ``PluginFault`` as ``start(_:as:secrets:log:)`` does.
   public func identity(
     of plugin: FoundPlugin, as kind: PluginKind, log: @escaping @Sendable (PluginLogLine) -> Void
@@ -125,7 +125,7 @@ public struct PluginLoader: Sendable {
         file.file, kind: kind, hostVersion: hostVersion, limits: limits, program: program, secrets: secrets,
         log: log)
       guard manifest.isolation == .inProcess else { return child }
-      // It loads elsewhere: a crash would have been that process's, not this one's.
+      // It loaded in a child, so a crash while loading would have hit that process, not this one.
       await child.close()
       preparesProcess()
       return try await InProcessCarrier.start(
@@ -247,7 +247,7 @@ public struct PluginLoader: Sendable {
     return file
   }
 
-  /// - Returns: Whether it was noted.
+  /// - Returns: Whether it was recorded.
   private func quarantine(_ plugin: FoundPlugin, _ opened: OpenedPlugin, why: String) -> Bool {
     guard let sum = opened.sha256 else { return false }
     return quarantine.add(
@@ -300,7 +300,7 @@ public struct PluginLoader: Sendable {
 final class OpenedPlugin: Sendable {
   /// What is loaded.
   let file: PluginFile
-  /// What tells it from another file.
+  /// Identifies the file.
   let stamp: FileStamp
   private let descriptor: OwnedDescriptor
 

@@ -2,19 +2,19 @@ internal import Glibc
 internal import QuorateConfiguration
 public import QuorateCore
 
-/// `quorate.lock`: the sums that plugins from outside must have, written by `quorate plugins lock` and kept with the
+/// `quorate.lock`: the checksums that external plugins must have, written by `quorate plugins lock` and kept with the
 /// configuration.
 public struct PluginLock: Sendable, Hashable {
-  /// What a plugin must be.
+  /// A locked plugin.
   public struct Entry: Sendable, Hashable {
-    /// Its version when it was locked, for people.
+    /// Its version when it was locked, for display.
     public var version: String
     /// SHA-256 of the manifest.
     public var manifest: String
-    /// SHA-256 of its file by the machine that it is for (`x86_64`).
+    /// SHA-256 of its file, by architecture (`x86_64`).
     public var files: [String: String]
 
-    /// Makes an entry.
+    /// Creates an entry.
     public init(version: String, manifest: String, files: [String: String]) {
       self.version = version
       self.manifest = manifest
@@ -32,13 +32,13 @@ public struct PluginLock: Sendable, Hashable {
   /// The plugins by name.
   public var plugins: [String: Entry]
 
-  /// Makes a value.
+  /// Creates a value.
   public init(path: String, plugins: [String: Entry] = [:]) {
     self.path = path
     self.plugins = plugins
   }
 
-  /// The machine that this program is for, as `uname -m` says it.
+  /// This machine's architecture, as `uname -m` prints it.
   public static var machine: String {
     var name = utsname()
     uname(&name)
@@ -126,10 +126,10 @@ public struct PluginLock: Sendable, Hashable {
     return lines.joined(separator: "\n") + "\n"
   }
 
-  /// A sum may be all digits, which without quotes is a number.
+  /// A checksum may be all digits, which without quotes is a number.
   private static func quoted(_ sum: String) -> String { "\"\(sum)\"" }
 
-  /// Writes the file, over an earlier one, whole or not at all.
+  /// Replaces the file atomically.
   public func write() throws(RunFailure) {
     try OperatorFiles().replace(SecretBytes(Array(text.utf8)), at: path, mode: 0o644)
   }

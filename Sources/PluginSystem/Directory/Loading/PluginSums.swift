@@ -1,7 +1,7 @@
 internal import QuorateCore
 public import QuoratePluginHost
 
-/// The sums of a plugin as it is now.
+/// A plugin's current checksums.
 public struct PluginSums: Sendable, Hashable {
   /// SHA-256 of the manifest.
   public var manifest: String
@@ -10,7 +10,7 @@ public struct PluginSums: Sendable, Hashable {
 }
 
 extension PluginLoader {
-  /// Opens a plugin's file, checks it as before loading, and sums it up. Nothing of the plugin is run.
+  /// Opens a plugin's file, checks it as for loading, and computes its checksums. No plugin code runs.
   ///
   /// - Throws: ``PluginFault`` when it would not be loaded.
   public func sums(of plugin: FoundPlugin) async throws(PluginFault) -> PluginSums {

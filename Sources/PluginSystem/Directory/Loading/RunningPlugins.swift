@@ -1,15 +1,15 @@
 internal import QuoratePluginHost
 internal import Synchronization
 
-/// The plugins from outside that a run made, to be ended with it: one that has something to give back or to write does so when
-/// it is ended, not when its process is killed.
+/// The external plugins that a run created, which are closed when it ends. A plugin cleans up and flushes when it is
+/// closed, not when its process is killed.
 public final class RunningPlugins: Sendable {
   private let made = Mutex<[RemotePlugin]>([])
 
-  /// None yet.
+  /// Creates an empty list.
   public init() {}
 
-  /// Notes one that was made; it need not be started.
+  /// Records a plugin; it need not be started.
   func add(_ plugin: RemotePlugin) { made.withLock { $0.append(plugin) } }
 
   /// Ends those that were started, all at once; each has five seconds.

@@ -1,9 +1,9 @@
 public import QuorateConfiguration
 public import QuorateCore
 
-/// Reads a manifest, and tells everything that is wrong with it at once.
+/// Reads a manifest, and reports all its errors at once.
 public struct ManifestReader {
-  /// What came of it.
+  /// The result.
   public struct Outcome: Sendable {
     /// The manifest; nil when an error is among the findings.
     public var manifest: PluginManifest?
@@ -147,7 +147,7 @@ public struct ManifestReader {
         "file", at: "executable", "both `library` and `executable` are set", why: "a plugin is one or the other",
         fix: "remove one of them")
     case (nil, nil):
-      // One that is there and faulty has a finding already.
+      // An invalid value already has a finding.
       guard document.positions["library"] == nil, document.positions["executable"] == nil,
         !findings.contains(where: { $0.fix.contains("`library`?") || $0.fix.contains("`executable`?") })
       else { return nil }
@@ -257,7 +257,7 @@ public struct ManifestReader {
     return limits
   }
 
-  /// Two settings are read by Quorate itself, whichever issuer has them: a value that it cannot read would hold for nothing.
+  /// Quorate itself reads two of an issuer's settings, and would ignore a value that it cannot read.
   private mutating func checkCertificateSettings(_ settings: SchemaObject) {
     if let key = settings["keyAlgorithm"] {
       var words: [String] = []

@@ -1,11 +1,11 @@
 public import QuorateCore
 
-/// The content of `plugins.d/<name>.yaml`: an outside plugin's identity, its file, its rights and its settings.
+/// The content of `plugins.d/<name>.yaml`: an external plugin's identity, its file, its rights and its settings.
 /// Reading it runs nothing of the plugin.
 public struct PluginManifest: Sendable, Hashable {
   /// Its name in the configuration.
   public var id: String
-  /// Its semantic version, which the plugin must say too.
+  /// Its semantic version, which must match the one that the plugin reports.
   public var version: String
   /// One line for lists.
   public var summary: String
@@ -23,19 +23,19 @@ public struct PluginManifest: Sendable, Hashable {
   public var mayGainPrivileges: Bool
   /// SHA-256 of its file, in hexadecimal; nil: the manifest does not say.
   public var sha256: String?
-  /// How much it may take.
+  /// Its resource limits.
   public var limits: Limits
   /// The keys that are allowed under `with:`.
   public var settings: SchemaObject
-  /// The bundled plugin of the same kind whose answers it changes, or whose requests it approves; nil: it does all itself.
+  /// The bundled plugin of the same kind whose answers it changes or whose requests it approves; nil: it wraps none.
   public var wraps: String?
-  /// Of an issuer: whether it keeps the CA's private key itself.
+  /// For an issuer: whether it keeps the CA's private key itself.
   public var keepsAuthorityKey: Bool
-  /// Of an issuer: whether it can do nothing without a CA's certificate that is brought.
+  /// For an issuer: whether it needs an existing CA certificate.
   public var needsAuthorityCertificate: Bool
-  /// Of an issuer: whether it makes no CA, and signs only with one whose key it is given.
+  /// For an issuer: whether it creates no CA, and signs only with one whose key it is given.
   public var needsAuthorityKey: Bool
-  /// Of a manifest writer: what it writes. Of a service manager: what it runs. nil: it is not said.
+  /// What a manifest writer writes, or a service manager runs; nil if not declared.
   public var manifestForm: ManifestForm?
 
   /// A plugin's file.
@@ -55,13 +55,13 @@ public struct PluginManifest: Sendable, Hashable {
 
   /// Where a plugin runs.
   public enum Isolation: String, Sendable, Codable, Hashable, CaseIterable {
-    /// In a process of its own: what it does wrong ends that process.
+    /// In its own process, so that a fault ends only that process.
     case child
-    /// In the process of Quorate: its crash is Quorate's. It has to be asked for.
+    /// In Quorate's process, which crashes if the plugin does. Opt-in.
     case inProcess = "in-process"
   }
 
-  /// How much a plugin may take; of memory and files only one in a process of its own has limits.
+  /// A plugin's resource limits. Those for memory and files apply only to a plugin in its own process.
   public struct Limits: Sendable, Hashable {
     /// The most memory that it may map, in bytes.
     public var memoryBytes: UInt64
@@ -80,12 +80,12 @@ public struct PluginManifest: Sendable, Hashable {
 
   /// A version of the contract.
   public struct ContractVersion: Sendable, Hashable, CustomStringConvertible {
-    /// The major number: another one does not fit.
+    /// The major version; a different one is incompatible.
     public var major: Int
     /// The minor number.
     public var minor: Int
 
-    /// Makes a version.
+    /// Creates a version.
     public init(major: Int, minor: Int) {
       self.major = major
       self.minor = minor
@@ -103,7 +103,7 @@ public struct PluginManifest: Sendable, Hashable {
     public var description: String { "\(major).\(minor)" }
   }
 
-  /// Makes a manifest.
+  /// Creates a manifest.
   public init(
     id: String, version: String, summary: String, kinds: [PluginKind], file: File, abi: ContractVersion,
     isolation: Isolation = .child, mayStartPrograms: Bool = false, mayGainPrivileges: Bool = false,
@@ -130,8 +130,8 @@ public struct PluginManifest: Sendable, Hashable {
     self.wraps = wraps
   }
 
-  /// The same for a plugin that is only asked who it is, or tried: always in a process of its own, so that what it does wrong
-  /// ends that one. In the process of Quorate nothing would limit it, so nothing does there.
+  /// The manifest for a plugin that is only identified or tested. It always runs in its own process, so that a fault
+  /// ends only that one. It would have no limits in Quorate's process, so it gets none there either.
   public var inChild: PluginManifest {
     guard isolation == .inProcess else { return self }
     var manifest = self

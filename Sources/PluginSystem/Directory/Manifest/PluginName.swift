@@ -1,4 +1,4 @@
-/// The name of a plugin from outside, which is also the name of its manifest.
+/// The name of an external plugin, which is also the name of its manifest.
 public enum PluginName {
   /// What a name is, for messages.
   public static let rule = "a name is a small letter, then up to 62 small letters, digits and `-`"

@@ -1,7 +1,7 @@
 internal import QuorateConfiguration
 internal import QuorateCore
 
-/// Turns what a manifest says of settings into the description that the configuration is checked by.
+/// Turns a manifest's description of settings into the schema that the configuration is checked against.
 struct SettingDescriptionReader {
   let document: SettingsDocument
   private(set) var findings: [Finding] = []
@@ -20,7 +20,7 @@ struct SettingDescriptionReader {
         continue
       }
       guard value[name].object != nil else {
-        // A faulty one has a finding already, one without a value has none.
+        // An invalid one already has a finding; one without a value does not.
         if value[name] == .null, document.positions.keys[inner] != nil, !hasFinding(at: inner) {
           error(at: inner, "`\(inner)` has no value", fix: "write what it is: `\(name): {type: text}`")
         }
@@ -110,7 +110,7 @@ struct SettingDescriptionReader {
     }
   }
 
-  /// Keys that say something of other types only.
+  /// Rejects keys that apply only to other types.
   private mutating func checkApplicability(_ value: SettingsValue, _ type: SettingTypeName, at path: String) {
     let owners: [(key: String, types: [SettingTypeName])] = [
       ("words", [.oneOf]), ("minimum", [.integer]), ("maximum", [.integer]), ("of", [.list, .map]),

@@ -1,17 +1,17 @@
 public import QuorateConfiguration
 public import QuorateCore
 
-/// A manifest that was found, whatever is to be said of it.
+/// A discovered manifest, valid or not.
 public struct FoundPlugin: Sendable {
-  /// What becomes of it.
+  /// Whether it can be used.
   public enum State: Sendable {
     /// It can be loaded.
     case usable
     /// Another one of the same name comes before it, at this path.
     case shadowed(by: String)
-    /// It did what it must not when it was loaded, and has not changed since.
+    /// It broke the protocol while loading, and has not changed since.
     case quarantined(QuarantineEntry)
-    /// It may not be used: why, all of it.
+    /// It may not be used; the findings say why.
     case refused
   }
 
@@ -21,9 +21,9 @@ public struct FoundPlugin: Sendable {
   public var place: PluginPlace
   /// The manifest's path.
   public var path: String
-  /// The same without links on the way to its folder, however that was named: by this it is known when it is put aside.
+  /// The path with the links to its folder resolved. It is the key in the quarantine.
   public var realPath: String
-  /// What becomes of it.
+  /// Whether it can be used.
   public var state: State
   /// The content of the manifest; nil if it cannot be read.
   public var manifest: PluginManifest?
@@ -37,7 +37,7 @@ public struct FoundPlugin: Sendable {
   /// Whether the file is not a manifest but a cluster's configuration, which may be next to the plugins that it uses.
   public var isConfiguration = false
 
-  /// Whether the first one of its name is this one.
+  /// Whether this is the first plugin found with its name.
   public var isFirst: Bool { if case .shadowed = state { false } else { true } }
 
   /// The path of its library or executable, as written in the manifest, from this folder; nil if unknown.

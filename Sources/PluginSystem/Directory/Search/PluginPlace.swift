@@ -1,6 +1,6 @@
-/// A folder in which manifests are looked for, and who names it.
+/// A folder to search for manifests, and where it was specified.
 public struct PluginPlace: Sendable, Codable, Hashable {
-  /// Who names a folder, in the order in which they are searched.
+  /// Where a folder was specified, in search order.
   public enum Origin: String, Sendable, Codable, Hashable, CaseIterable {
     /// `--plugin-dir`.
     case option
@@ -15,7 +15,7 @@ public struct PluginPlace: Sendable, Codable, Hashable {
     /// Where packages put theirs: `/usr/lib/quorate/plugins.d`.
     case package
 
-    /// For a sentence: who names it.
+    /// Where it was specified, for use in a sentence.
     public var phrase: String {
       switch self {
       case .option: "--plugin-dir"
@@ -36,15 +36,15 @@ public struct PluginPlace: Sendable, Codable, Hashable {
     }
   }
 
-  /// Who names it.
+  /// Where it was specified.
   public var origin: Origin
   /// Its absolute path.
   public var path: String
 
-  /// Makes a place.
+  /// Creates a place.
   public init(_ origin: Origin, _ path: String) {
     self.origin = origin
-    // As the shell completes a folder's name.
+    // Shell completion adds a slash to a folder's name.
     self.path = path.count > 1 && path.hasSuffix("/") ? String(path.dropLast()) : path
   }
 }
@@ -67,7 +67,7 @@ public struct PluginSearchPath: Sendable, Hashable {
   /// Where packages put theirs.
   public var packages: [String]
 
-  /// Makes a search path.
+  /// Creates a search path.
   ///
   /// - Parameters:
   ///   - options: The folders that the command names, absolute.

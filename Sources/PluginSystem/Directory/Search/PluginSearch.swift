@@ -10,7 +10,7 @@ public struct PluginSearch: Sendable {
   /// The plugins that broke a rule earlier.
   public var quarantine: Quarantine
 
-  /// Makes a search.
+  /// Creates a search.
   public init(places: [PluginPlace], quarantine: Quarantine) {
     self.places = places
     self.quarantine = quarantine
@@ -116,7 +116,7 @@ public struct PluginSearch: Sendable {
     return document.value?["apiVersion"].string == ConfigurationSchema.apiVersion
   }
 
-  /// Whether a plugin is as it was when it was put aside: without reading its file.
+  /// Whether a plugin is unchanged since it was quarantined, judged without reading its file.
   private func isUnchanged(_ plugin: FoundPlugin, _ folder: TrustedFolder, _ entry: QuarantineEntry) -> Bool {
     guard let path = plugin.filePath, entry.manifest == nil || entry.manifest == plugin.manifestSum() else {
       return false

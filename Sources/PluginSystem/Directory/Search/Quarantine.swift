@@ -2,13 +2,13 @@ internal import FoundationEssentials
 internal import Glibc
 public import QuorateCore
 
-/// A plugin that did what it must not when it was loaded.
+/// A plugin that broke the protocol while loading.
 public struct QuarantineEntry: Sendable, Codable, Hashable {
   /// What it did, in a sentence without a full stop.
   public var why: String
   /// When.
   public var at: Instant
-  /// What its file was, without reading it.
+  /// The stamp of its file.
   var stamp: FileStamp
   /// SHA-256 of its file.
   var sha256: String
@@ -24,7 +24,7 @@ public struct Quarantine: Sendable {
   /// A clause that says why the file is missing; nil: no file is wanted.
   public var lack: String?
 
-  /// Makes a value.
+  /// Creates a value.
   ///
   /// - Parameters:
   ///   - path: The file, absolute; nil: nothing is kept.
@@ -44,7 +44,7 @@ public struct Quarantine: Sendable {
     return content?.format == Content.current ? content?.plugins ?? [:] : [:]
   }
 
-  /// Puts a plugin aside.
+  /// Quarantines a plugin.
   ///
   /// - Returns: Whether it was written.
   func add(_ manifest: String, _ entry: QuarantineEntry) -> Bool { change { $0[manifest] = entry } }

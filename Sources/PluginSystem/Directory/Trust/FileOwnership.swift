@@ -30,8 +30,7 @@ struct FileOwnership {
   ///
   /// - Parameters:
   ///   - position: Where the manifest names it.
-  ///   - isAround: Whether it is a folder around the one that is meant: others may make files in it where each may only
-  ///     rename their own (`/tmp`).
+  ///   - isAround: Whether it is a parent folder, which others may write to if it is sticky (`/tmp`).
   func faults(at position: SourcePosition? = nil, isAround: Bool = false) -> [Finding] {
     var faults: [Finding] = []
     if owner != 0 && owner != geteuid() {

@@ -10,7 +10,7 @@ final class TrustedFile: Sendable {
   let path: String
   /// Its descriptor, to read from.
   let descriptor: OwnedDescriptor
-  /// What tells it from another file, or from what it was before: cheap to find out.
+  /// Cheaply identifies the file and its version.
   let stamp: FileStamp
   /// Whether anyone may execute it.
   let isExecutable: Bool
@@ -43,7 +43,7 @@ final class TrustedFile: Sendable {
 
   /// Reads it whole.
   ///
-  /// - Parameter limit: The most bytes; one more is read, so that it shows.
+  /// - Parameter limit: The most bytes; one more is read, to detect a larger file.
   func read(limit: Int) throws(FindingsError) -> [UInt8] {
     guard let bytes = FileDescriptors.read(limit + 1, from: descriptor.number) else {
       throw FindingsError(Self.finding(of: errno, path: path, at: nil))
@@ -74,7 +74,7 @@ final class TrustedFile: Sendable {
   }
 }
 
-/// What tells a file from another one, or from what it was before, without reading it.
+/// Identifies a file and its version without reading it.
 public struct FileStamp: Sendable, Codable, Hashable {
   /// Device, number, size in bytes, and the moments of the last change of content and of attributes, in nanoseconds.
   var parts: [Int64]

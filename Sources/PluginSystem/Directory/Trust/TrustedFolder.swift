@@ -9,7 +9,7 @@ final class TrustedFolder: Sendable {
   let path: String
   /// Its path without links.
   let realPath: String
-  /// Which one it is: its device and its number.
+  /// Its device and inode.
   let identity: [UInt64]
   /// Why nothing in it may be used; empty: it may.
   let faults: [Finding]
@@ -92,7 +92,7 @@ final class TrustedFolder: Sendable {
   }
 }
 
-/// What is wrong, all of it.
+/// All findings.
 struct FindingsError: Error {
   let findings: [Finding]
 

@@ -4,10 +4,10 @@ internal import QuoratePluginMessages
 
 /// What a plugin is lent for one call: `quorate_call` and all that it points to.
 ///
-/// `@unchecked Sendable` is proved by this: the memory is written in `init` only, and freed in `deinit` after the last
-/// reference is gone; in between the plugin reads it. ``ReplySink`` keeps a reference until the call is answered and the
-/// plugin's function has returned, which is how long the ABI lends it. The secrets are read where they are, and stay there
-/// while `message` is referenced.
+/// `@unchecked Sendable` is safe: the memory is written in `init` only, and freed in `deinit` after the last reference
+/// is gone; in between the plugin reads it. ``ReplySink`` keeps a reference until the call is answered and the plugin's
+/// function has returned, which is how long the ABI lends it. The secrets are read where they are, and stay there while
+/// `message` is referenced.
 final class CallStorage: @unchecked Sendable {
   let function: String
   let pointer: UnsafeMutablePointer<quorate_call>

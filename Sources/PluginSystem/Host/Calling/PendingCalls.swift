@@ -1,14 +1,13 @@
 internal import QuorateContracts
 internal import Synchronization
 
-/// The calls of one carrier that wait for an answer: each ends once, by an answer, its deadline, a cancellation or the end
-/// of the plugin.
+/// A carrier's pending calls. Each completes once: with a reply, a timeout, a cancellation or the plugin's exit.
 final class PendingCalls: Sendable {
-  /// How the plugin is spoken to. None of these blocks.
+  /// How to talk to the plugin. None of these blocks.
   struct Channel: Sendable {
-    /// Asks.
+    /// Sends a call.
     var ask: @Sendable (_ call: UInt64) -> Void
-    /// Says that a call is no longer waited for.
+    /// Cancels a call.
     var cancel: @Sendable (_ call: UInt64) -> Void
     /// Ends the plugin, if that is possible.
     var end: @Sendable () -> Void
@@ -21,10 +20,10 @@ final class PendingCalls: Sendable {
     /// nil: never.
     var deadline: Duration?
     var timer: Task<Void, Never>?
-    /// When it was asked, and for how long deadlines had stood still until then.
+    /// When it was sent, and how long deadlines had been paused until then.
     var since = ContinuousClock.now
     var pausedTime: Duration
-    /// Its timer ended while deadlines stood still: it gets another one when they run again.
+    /// Its timer fired while deadlines were paused; it gets a new one when they resume.
     var isPaused = false
     var isCancelled = false
     var isAsked = false
@@ -33,13 +32,13 @@ final class PendingCalls: Sendable {
   private struct State {
     var waiting: [UInt64: Waiting] = [:]
     var fault: PluginFault?
-    /// How many of the plugin's questions are waiting for an answer, and since when.
+    /// How many of the plugin's requests for secrets are pending, and since when.
     var held = 0
     var heldSince = ContinuousClock.now
-    /// For how long deadlines stood still before that.
+    /// How long deadlines were paused before that.
     var pausedTime = Duration.zero
 
-    /// How much time a call has left; nil: it may take as long as it likes.
+    /// How much time a call has left; nil: no limit.
     func left(_ entry: Waiting) -> Duration? {
       let now = ContinuousClock.now
       let pausedTime = pausedTime + (held > 0 ? now - heldSince : .zero) - entry.pausedTime
@@ -54,7 +53,7 @@ final class PendingCalls: Sendable {
   private let canEnd: Bool
   private let state = Mutex(State())
 
-  /// Makes a desk.
+  /// Creates an empty table.
   ///
   /// - Parameter canEnd: Whether a plugin can be made to stop.
   init(plugin: String, canEnd: Bool) {
@@ -68,12 +67,12 @@ final class PendingCalls: Sendable {
     set { plugin.withLock { $0 = newValue } }
   }
 
-  /// Why the plugin is no longer asked; nil: it may be.
+  /// Why the plugin accepts no more calls; nil: it does.
   var fault: PluginFault? { state.withLock { $0.fault } }
 
-  /// Asks, and waits.
+  /// Sends a call and waits for the reply.
   ///
-  /// - Parameter function: What is asked; ``PluginFault/loading``: to be loaded.
+  /// - Parameter function: The function's name, or ``PluginFault/loading``.
   func perform(_ function: String, deadline: Duration?, _ channel: Channel) async throws(PluginFault) -> CarriedReply {
     let call = Self.lastCall.add(1, ordering: .relaxed).newValue
     let result = await withTaskCancellationHandler {
@@ -99,7 +98,7 @@ final class PendingCalls: Sendable {
         if isCancelled { cancel(call, channel) }
       }
     } onCancel: {
-      // Never before it was asked: the plugin could not know which call is meant.
+      // Never cancel before the call was sent: the plugin would not know the id.
       let isAsked = state.withLock { state in
         state.waiting[call]?.isCancelled = true
         return state.waiting[call]?.isAsked == true
@@ -117,13 +116,13 @@ final class PendingCalls: Sendable {
     }
   }
 
-  /// Ends all calls: the plugin is no longer asked. The first reason stays.
+  /// Fails all pending and later calls. The first reason wins.
   ///
-  /// - Parameter call: The one that is at fault; nil: every one is told the reason itself.
+  /// - Parameter call: The call that caused it; nil: every call gets the fault itself.
   func end(_ fault: PluginFault, call: UInt64? = nil) {
     let (waiting, first) = state.withLock { state in
       if state.fault == nil {
-        // What ended the plugin does not say in which call; what it was asked then does.
+        // A crash does not say which call caused it, so name the pending ones.
         let asked = Set(state.waiting.values.map(\.function)).sorted().joined(separator: ", ")
         var first = fault
         first.call = fault.call ?? (asked.isEmpty ? nil : asked)
@@ -176,14 +175,14 @@ final class PendingCalls: Sendable {
     channel.cancel(call)
   }
 
-  /// A call may have waited for long enough.
+  /// Times out a call if its deadline has passed.
   private func expire(_ call: UInt64) {
     enum Outcome {
       case over
       case notYet(Duration)
       case expired(Waiting)
     }
-    // Decided in one step: either an answer arrived before, and the plugin goes on, or the answer comes too late.
+    // Decided in one step: either an answer arrived before, and the plugin continues, or the answer comes too late.
     let outcome = state.withLock { state -> Outcome in
       guard let entry = state.waiting[call] else { return .over }
       if !entry.isCancelled {
@@ -217,8 +216,7 @@ final class PendingCalls: Sendable {
     entry.continuation.resume(returning: result(entry))
   }
 
-  /// Looks after some time whether a call has waited for long enough. Of a call that is cancelled only the time that it has
-  /// to stop counts.
+  /// Checks a call's deadline after some time. For a cancelled call, only the grace period counts.
   private func setTimer(_ call: UInt64, _ time: Duration, afterCancel: Bool = false) {
     let timer = Task {
       do { try await Task.sleep(for: time) } catch { return }

@@ -3,32 +3,32 @@ internal import QuorateContracts
 internal import QuoratePluginMessages
 internal import Synchronization
 
-/// One instance of a plugin in this process. What it is asked runs on a thread of its own.
+/// One instance of a plugin in this process. Each call runs on its own thread.
 ///
-/// `@unchecked Sendable` is proved by this: only `instance` is not Sendable by itself. It is set in `init`, and the ABI
-/// allows it on any thread until the plugin's `destroy` (quorate_plugin.h, THREADS). `use` sees to it that `destroy` comes
-/// when nothing else is under way, and that nothing comes after it.
+/// `@unchecked Sendable` is safe: only `instance` is not Sendable by itself. It is set in `init`, and the ABI allows it
+/// on any thread until the plugin's `destroy` (quorate_plugin.h, THREADS). `use` ensures that `destroy` comes when
+/// nothing else is in progress, and that nothing comes after it.
 final class PluginInstance: @unchecked Sendable {
   private let library: PluginLibrary
   private let instance: UnsafeMutableRawPointer
   private let sink: ReplySink
   private let use = Mutex(Use())
 
-  /// What is under way in the plugin, besides the calls that the sink counts.
+  /// What is in progress in the plugin, besides the calls that the sink counts.
   private struct Use {
     /// How many times the plugin's `cancel` is running.
     var cancellations = 0
     /// Whether the plugin's `destroy` was called, or is to be by the last cancellation.
     var isOver = false
-    /// What the last cancellation does after it has ended the instance; nil: it does not end it.
+    /// What the last cancellation runs after it has destroyed the instance; nil: it does not destroy it.
     var afterwards: (@Sendable () -> Void)?
   }
 
-  /// Makes an instance. Blocks.
+  /// Creates an instance. Blocks.
   ///
   /// - Parameters:
   ///   - secrets: Asks for a secret, on a thread of the plugin's, which it blocks.
-  ///   - deliver: Takes what the instance tells, on any thread; it may block that thread.
+  ///   - deliver: Receives the instance's events, on any thread; it may block that thread.
   init(
     of library: PluginLibrary, kind: PluginKind, hostVersion: String,
     secrets: @escaping @Sendable (_ purpose: String, _ subject: String) -> SecretBytes?,
@@ -50,11 +50,11 @@ final class PluginInstance: @unchecked Sendable {
     self.sink = sink
   }
 
-  /// Puts a question; the answer is an event.
+  /// Starts a call; the reply arrives as an event.
   func start(_ call: UInt64, _ function: String, _ message: PluginMessage, deadlineMilliseconds: UInt64) {
     let storage = CallStorage(
       id: call, function: function, message: message, deadlineMilliseconds: deadlineMilliseconds)
-    // One that comes too late was ended with all others when the plugin was closed.
+    // A call that comes too late has already failed with all others when the plugin was closed.
     let isBegun = use.withLock { use in
       if !use.isOver { sink.begin(call, storage) }
       return !use.isOver
@@ -68,7 +68,7 @@ final class PluginInstance: @unchecked Sendable {
     if !isStarted { sink.failed(call, .noThreads) }
   }
 
-  /// Tells the plugin that an answer is no longer waited for.
+  /// Tells the plugin that a call was cancelled.
   func cancel(_ call: UInt64) {
     let isThere = use.withLock { use in
       if !use.isOver { use.cancellations += 1 }

@@ -3,18 +3,18 @@ internal import Glibc
 internal import QuorateContracts
 import Synchronization
 
-/// The host's side of one instance: what a plugin calls (`quorate_host`), from any of its threads, and the books of what
-/// it was asked.
+/// The host's side of one instance: what a plugin calls (`quorate_host`), from any of its threads, and the record of
+/// its calls.
 ///
-/// One is never freed: a plugin at fault may call it at any time.
+/// It is never freed: a faulty plugin may call it at any time.
 final class ReplySink: Sendable {
-  /// What an instance tells.
+  /// An event from an instance.
   enum Event: Sendable {
     /// A call is over.
     case reply(call: UInt64, CarriedReply)
-    /// A call is over and at fault, or the instance is (`call` 0).
+    /// A call failed with a fault, or the whole instance did (`call` 0).
     case fault(call: UInt64, PluginFault)
-    /// A line for people.
+    /// A log line.
     case line(level: UInt32, isProgress: Bool, text: [UInt8])
   }
 
@@ -38,12 +38,12 @@ final class ReplySink: Sendable {
   private let secrets: @Sendable (_ purpose: String, _ subject: String) -> SecretBytes?
   private let state = Mutex(State())
 
-  /// Makes a sink.
+  /// Creates a sink.
   ///
   /// - Parameters:
   ///   - plugin: The plugin's id, for errors.
   ///   - secrets: Asks for a secret, on a thread of the plugin's, which it blocks.
-  ///   - deliver: Takes what the instance tells, on any thread; it may block that thread.
+  ///   - deliver: Receives the instance's events, on any thread; it may block that thread.
   init(
     plugin: String, secrets: @escaping @Sendable (_ purpose: String, _ subject: String) -> SecretBytes?,
     deliver: @escaping @Sendable (Event) -> Void
@@ -53,7 +53,7 @@ final class ReplySink: Sendable {
     self.deliver = deliver
   }
 
-  /// How many calls are not over.
+  /// How many calls are in progress.
   var callCount: Int { state.withLock { $0.asked.count } }
 
   /// Notes a call before it is made.
@@ -74,9 +74,9 @@ final class ReplySink: Sendable {
     }
   }
 
-  /// Notes that a call is no longer waited for.
+  /// Records that a call was cancelled.
   ///
-  /// - Returns: Whether the plugin has to be told, as it was asked; otherwise the call is over by this.
+  /// - Returns: Whether the plugin must be told, because it has seen the call; otherwise the call ends here.
   func cancelled(_ call: UInt64) -> Bool {
     let (isEntered, isOver) = state.withLock { state -> (Bool, Bool) in
       guard let asked = state.asked[call] else { return (false, false) }
@@ -88,8 +88,8 @@ final class ReplySink: Sendable {
     return isEntered
   }
 
-  /// Notes that the plugin's function returned. A call is over only then and answered: so that a second reply from inside
-  /// of it is seen, and the memory that was lent to it stays.
+  /// Records that the plugin's function returned. A call completes only when it has both returned and replied, so that
+  /// a second reply from inside it is detected and the memory lent to it stays valid.
   func returned(_ call: UInt64) {
     let event = state.withLock { state -> Event? in
       guard var asked = state.asked[call] else { return nil }
@@ -154,7 +154,7 @@ final class ReplySink: Sendable {
     }
   }
 
-  /// The table that the plugin is given; it and this object stay for good.
+  /// The table that the plugin is given. Neither it nor this object is ever freed.
   func makeHostTable(version: String) -> UnsafePointer<quorate_host> {
     let text = UnsafeMutableBufferPointer<CChar>.allocate(capacity: version.utf8CString.count)
     _ = text.initialize(from: version.utf8CString)

@@ -9,7 +9,7 @@ final class AwaitedSecret: Sendable {
   private let secret = Mutex<SecretBytes?>(nil)
   private let ends: (read: OwnedDescriptor, write: OwnedDescriptor)
 
-  /// Makes a question; nil when no descriptors are left.
+  /// Creates a question; nil when no descriptors are left.
   init?() {
     guard let ends = try? OwnedDescriptor.pipe() else { return nil }
     self.ends = ends
@@ -30,7 +30,7 @@ final class AwaitedSecret: Sendable {
   }
 }
 
-/// A plugin's questions to this process, passed on to the source of its secrets.
+/// A plugin's requests for secrets, passed on to their source.
 final class SecretRequests: Sendable {
   private struct Asked {
     var requests: Set<SecretRequest> = []
@@ -46,7 +46,7 @@ final class SecretRequests: Sendable {
 
   /// - Parameters:
   ///   - kind: What the plugin is.
-  ///   - log: Takes messages about the plugin for people.
+  ///   - log: Receives log lines about the plugin.
   init(
     source: (any SecretSource)?, kind: PluginKind, pending: PendingCalls,
     log: @escaping @Sendable (PluginLogLine) -> Void

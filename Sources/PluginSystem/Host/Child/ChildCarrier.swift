@@ -18,7 +18,7 @@ public final class ChildCarrier: PluginCarrier {
     public var mayStartPrograms: Bool
     /// Whether those may act as another user, as sudo does.
     public var mayGainPrivileges: Bool
-    /// Within which time the library must be loaded.
+    /// The timeout for loading the library.
     public var loading: Duration
 
     /// Makes limits.
@@ -35,7 +35,7 @@ public final class ChildCarrier: PluginCarrier {
     }
   }
 
-  /// Who the plugin says it is.
+  /// The identity that the plugin reports.
   public let identity: PluginIdentity
   private let pending: PendingCalls
   private let child: PluginChild
@@ -46,12 +46,12 @@ public final class ChildCarrier: PluginCarrier {
   ///
   /// - Parameters:
   ///   - path: The library's file.
-  ///   - kind: What it is to be.
+  ///   - kind: The kind to run it as.
   ///   - hostVersion: The version of Quorate.
   ///   - limits: What the process may do.
-  ///   - program: What is started as `quorate plugin-host`; this program.
+  ///   - program: The program to run as `quorate plugin-host`; this program.
   ///   - secrets: The source of secrets that the plugin asks for; nil: there are none.
-  ///   - log: Takes what the plugin writes for people, on any thread.
+  ///   - log: Receives the plugin's log lines, on any thread.
   public static func start(
     library path: String, kind: PluginKind, hostVersion: String, limits: Limits = Limits(),
     program: String = "/proc/self/exe", secrets: (any SecretSource)? = nil,
@@ -66,12 +66,12 @@ public final class ChildCarrier: PluginCarrier {
   ///
   /// - Parameters:
   ///   - file: The library.
-  ///   - kind: What it is to be.
+  ///   - kind: The kind to run it as.
   ///   - hostVersion: The version of Quorate.
   ///   - limits: What the process may do.
-  ///   - program: What is started as `quorate plugin-host`; this program.
+  ///   - program: The program to run as `quorate plugin-host`; this program.
   ///   - secrets: The source of secrets that the plugin asks for; nil: there are none.
-  ///   - log: Takes what the plugin writes for people, on any thread.
+  ///   - log: Receives the plugin's log lines, on any thread.
   public static func start(
     _ file: PluginFile, kind: PluginKind, hostVersion: String, limits: Limits = Limits(),
     program: String = "/proc/self/exe", secrets: (any SecretSource)? = nil,
@@ -117,13 +117,13 @@ public final class ChildCarrier: PluginCarrier {
     self.child = child
   }
 
-  // The thread that listens sees the end of the socket, and waits for the process.
+  // The reader thread sees the socket close, and reaps the process.
   deinit { child.socket.shutDown() }
 
   /// The number of its process.
   public var processID: Int32 { child.process.id }
 
-  /// Puts a question to the plugin.
+  /// Calls a function of the plugin.
   public func call(
     _ function: String, _ message: PluginMessage, deadline: Duration?
   ) async throws(PluginFault) -> CarriedReply {
@@ -133,13 +133,13 @@ public final class ChildCarrier: PluginCarrier {
     return try await pending.perform(function, deadline: deadline, Self.channel(to: child, frame))
   }
 
-  /// Asks the plugin nothing more, and ends its process.
+  /// Fails all calls and kills the plugin's process.
   public func end(_ fault: PluginFault) {
     pending.end(fault, call: 0)
     child.end()
   }
 
-  /// Ends the plugin's process; after five seconds it is made to.
+  /// Asks the plugin's process to exit, and kills it after five seconds.
   public func close() async {
     pending.end(PluginFault(plugin: identity.id, .closed))
     child.socket.queue(Frame(form: .close))
@@ -150,7 +150,7 @@ public final class ChildCarrier: PluginCarrier {
 
   private static func channel(to child: PluginChild, _ frame: Frame) -> PendingCalls.Channel {
     let socket = child.socket
-    // What the child does not take is noticed by the thread that listens.
+    // If the child does not receive a frame, the reader thread notices.
     return PendingCalls.Channel(
       ask: { call in
         var frame = frame
@@ -161,7 +161,7 @@ public final class ChildCarrier: PluginCarrier {
       end: { child.end() })
   }
 
-  /// Takes what the child tells, until it ends, and says why it did.
+  /// Reads the child's frames until it exits, and reports why it did.
   private static func listen(
     to child: PluginChild, _ pending: PendingCalls, _ questions: SecretRequests, mayStartPrograms: Bool,
     _ log: @Sendable (PluginLogLine) -> Void
@@ -223,7 +223,7 @@ private struct PluginChild: Sendable {
   let socket: FrameSocket
   let errors: ErrorReader
 
-  /// Starts it. Blocks for some milliseconds.
+  /// Starts it. Blocks for a few milliseconds.
   init(program: String, kind: PluginKind, plugin: String) throws(PluginFault) {
     let (ours, theirs) = try OwnedDescriptor.socketPair(for: plugin)
     let nothing = try PluginProcess.nothing(plugin: plugin)
@@ -235,7 +235,7 @@ private struct PluginChild: Sendable {
     socket = FrameSocket(ours, peerEnd: process.end)
   }
 
-  /// Ends it at once. What it started and this cannot end may still keep the other end of the socket.
+  /// Kills it. A process that it started and that cannot be killed may still hold the other end of the socket.
   func end() {
     process.kill()
     socket.shutDown()

@@ -4,7 +4,7 @@ internal import QuorateContracts
 internal import QuoratePluginMessages
 internal import Synchronization
 
-/// What a plugin wrote last on its standard error before it ended, which is mostly why.
+/// The last line that a plugin wrote to standard error before it exited, which usually says why.
 struct CrashOutput {
   /// One line; nil: it wrote nothing.
   private(set) var text: String?
@@ -37,8 +37,7 @@ struct CrashOutput {
   private mutating func keep(_ line: String) { text = String(line.prefix(200)) }
 }
 
-/// Reads the standard error of a library's process on its own thread, and keeps the last words. The rest is
-/// discarded.
+/// Reads the standard error of a library's process on its own thread, and keeps the last line. The rest is discarded.
 final class ErrorReader: Sendable {
   private struct State {
     var words = CrashOutput()
@@ -63,7 +62,7 @@ final class ErrorReader: Sendable {
     return (reader, writeEnd)
   }
 
-  /// The last words of a process that has ended. Blocks for at most half a second, if a child keeps its standard
+  /// The last line from a process that has exited. Blocks for at most half a second, if a child keeps its standard
   /// error open.
   func crashOutput() -> String? {
     for _ in 0..<250 {

@@ -12,9 +12,9 @@ struct Frame: Sendable {
   enum Form: UInt32, Sendable {
     /// To the child: load this library (the body is a ``LoadRequest``, together with its descriptor if it is open).
     case load = 1
-    /// To the child: `name` is asked; the body is the question, the code is the deadline in milliseconds.
+    /// To the child: call the function `name`; the body is the request, the code is the timeout in milliseconds.
     case call = 2
-    /// To the child: this call is no longer waited for.
+    /// To the child: cancel this call.
     case cancel = 3
     /// To the child: destroy the instance and end.
     case close = 4
@@ -24,7 +24,7 @@ struct Frame: Sendable {
     case fault = 6
     /// From the child: a line of the log; the code is its level.
     case line = 7
-    /// From the child: how far a call has come.
+    /// From the child: a call's progress.
     case progress = 8
     /// From the child: a secret is asked for; `call` numbers the question, `name` is its purpose, the body its subject.
     case askSecret = 9
@@ -99,7 +99,7 @@ struct Frame: Sendable {
 struct LoadRequest: Sendable, Codable {
   /// The library's file.
   var library: String
-  /// What it is to be.
+  /// The kind to run it as.
   var kind: PluginKind
   /// The version of Quorate.
   var hostVersion: String

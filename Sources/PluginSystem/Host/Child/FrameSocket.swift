@@ -97,7 +97,7 @@ final class FrameSocket: Sendable {
     let bytes = try receive(Frame.Head.count, descriptors: &descriptors)
     guard let head = Frame.Head(bytes) else { throw .garbage("it wrote to the connection of its process") }
     var none: [OwnedDescriptor] = []
-    // Mended, it could be longer than a name may be.
+    // Repairing invalid UTF-8 could make the name too long.
     guard let name = String(validating: try receive(head.nameCount, descriptors: &none), as: UTF8.self) else {
       throw .garbage("a name that is not UTF-8")
     }

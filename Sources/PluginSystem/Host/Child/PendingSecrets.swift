@@ -16,10 +16,10 @@ final class PendingSecrets: Sendable {
 
   init(_ socket: FrameSocket) { self.socket = socket }
 
-  /// The instance is made: from here on answers come.
+  /// The instance exists: responses are read from now on.
   func begin() { state.withLock { $0.areRead = true } }
 
-  /// The instance is to be ended: the waiting ends.
+  /// The instance is about to be destroyed: fails all waiting requests.
   func end() {
     let waiting = state.withLock { state in
       state.areRead = false

@@ -20,7 +20,7 @@ public enum PluginHostProgram {
     if arguments.count == 2 { await run() }
   }
 
-  /// Limits this process, and becomes an executable; if that fails, prints why.
+  /// Confines this process and execs the executable; if that fails, prints why.
   private static func become(_ order: ExecRequest) -> Never {
     var failure = quorate_end_with_parent(order.parent)
     // There is no one left to tell.
@@ -38,7 +38,7 @@ public enum PluginHostProgram {
       // A file that was just written may still be open for writing in another process's child, until that starts its
       // own program.
       for _ in 0..<40 {
-        // The threads of Swift's pool take no signals, and an executable would go on without them.
+        // The threads of Swift's pool block all signals, and the executable would inherit that mask.
         var signals = sigset_t()
         sigemptyset(&signals)
         pthread_sigmask(SIG_SETMASK, &signals, nil)
@@ -88,7 +88,7 @@ public enum PluginHostProgram {
 
   /// Limits this process, all of its threads.
   ///
-  /// - Returns: What it could not be kept from, a sentence without a full stop; nil: nothing.
+  /// - Returns: A warning about a limit that could not be applied; nil if all were.
   private static func confine(to limits: ProcessLimits, mayExec: Bool) throws(Unconfined) -> String? {
     let code = quorate_confine(limits.memoryBytes, limits.openFiles)
     guard code == 0 else { throw Unconfined(number: code) }
@@ -104,20 +104,20 @@ public enum PluginHostProgram {
         + "of system calls (seccomp)"
   }
 
-  /// Serves the one that started this process; never returns. The socket is read on a thread of its own, so that the main
-  /// one stays free for what a plugin wants to have done there.
+  /// Serves the parent process; never returns. The socket is read on its own thread, so that the main one stays free
+  /// for the plugin.
   ///
   /// - Returns: If the process was not started with a socket: then nothing talks to it.
   private static func run() async {
     var status = stat()
     guard fstat(socketNumber, &status) == 0, status.st_mode & S_IFMT == S_IFSOCK else { return }
     signal(SIGPIPE, SIG_IGN)
-    // Also while the thread that would see the end of the socket runs code of the plugin.
+    // This also works while the thread that reads the socket is running plugin code.
     _ = quorate_end_group_with_parent()
     _ = fcntl(socketNumber, F_SETFD, FD_CLOEXEC)
     let socket = FrameSocket(OwnedDescriptor(owning: socketNumber))
     guard DetachedThread.start({ serve(socket) }) else { return }
-    // For good: the process ends by `serve`.
+    // Never resumed: `serve` ends the process.
     await withUnsafeContinuation { (_: UnsafeContinuation<Void, Never>) in }
   }
 
@@ -132,7 +132,7 @@ public enum PluginHostProgram {
           send(PluginFault(plugin: name, .noDescriptors), call: call, to: socket)
           continue
         }
-        // Quorate ended, or wants nothing more of this process: all that it started goes too.
+        // Quorate exited or closed the socket: kill everything that this process started.
         if getpgrp() == getpid() { kill(0, SIGKILL) }
         _exit(0)
       }
@@ -197,7 +197,7 @@ public enum PluginHostProgram {
     return (instance, library.identity)
   }
 
-  /// Loads a library. Of memory that is missing the dynamic linker tells in words that say nothing of it.
+  /// Loads a library. The dynamic linker's message does not show when it ran out of memory, so that is checked here.
   private static func load(_ file: PluginFile, hostVersion: String) throws(PluginFault) -> PluginLibrary {
     do throws(PluginFault) { return try PluginLibrary(file, hostVersion: hostVersion) } catch {
       var status = stat()

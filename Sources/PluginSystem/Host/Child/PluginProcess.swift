@@ -8,11 +8,11 @@ internal import Synchronization
 /// A plugin's process: leader of its own session, with only the descriptors that it is given.
 final class PluginProcess: Sendable {
   private let process: StartedProcess
-  /// Can be read from when it has ended, whatever it started; nil before Linux 5.3.
+  /// Becomes readable when it exits, whatever its children do; nil before Linux 5.3.
   let end: OwnedDescriptor?
   private let isReaped = Mutex(false)
 
-  /// Starts one. Blocks for some milliseconds.
+  /// Starts one. Blocks for a few milliseconds.
   ///
   /// - Parameters:
   ///   - program: What is started.
@@ -28,7 +28,7 @@ final class PluginProcess: Sendable {
       // A file, never looked up in PATH.
       program: program.contains("/") ? program : "./\(program)", descriptors: descriptors.map { $0.number },
       group: .session, variables: .only(environment), hasLastingParent: true)
-    // Numbers keep nothing open: an optimized build would close the descriptors before the process has them.
+    // The numbers do not keep the descriptors open: an optimized build would close them before the process has them.
     switch withExtendedLifetime(descriptors, { start.start() }) {
     case .success(let started): process = started
     case .failure(let error): throw PluginFault(plugin: plugin, .notStarted(why: "\(program): \(error.text)"))
@@ -47,9 +47,10 @@ final class PluginProcess: Sendable {
     return OwnedDescriptor(owning: number)
   }
 
-  /// The variables that a plugin's process gets of this one's: none that says where secrets are or changes what is loaded.
+  /// The variables that a plugin's process inherits: none that points to secrets or changes what is loaded.
   ///
-  /// - Parameter kind: What the plugin is; nil: no transport. A transport is given what the programs need that it starts.
+  /// - Parameter kind: What the plugin is; nil: not a transport. A transport also gets what ssh and similar programs
+  ///   need.
   static func environment(for kind: PluginKind?) -> [String: String] {
     var variables = ["PATH": "/usr/local/bin:/usr/bin:/bin", "LANG": "C.UTF-8", "SWIFT_BACKTRACE": "enable=no"]
     // LD_LIBRARY_PATH: if this program needs it, so does its child.
@@ -61,7 +62,7 @@ final class PluginProcess: Sendable {
     return variables
   }
 
-  /// Ends it and all that it started, at once.
+  /// Kills it and everything that it started.
   func kill() {
     isReaped.withLock { isReaped in
       if !isReaped { _ = Glibc.kill(-id, SIGKILL) }
@@ -72,7 +73,7 @@ final class PluginProcess: Sendable {
   enum Ending: Sendable, Hashable {
     case exited(Int32)
     case signalled(String)
-    /// It crashed as it had used up its memory (`quorate_tell_out_of_memory`).
+    /// It crashed because it ran out of memory (`quorate_tell_out_of_memory`).
     case outOfMemory
     /// It was alive, and was ended here.
     case killed
@@ -88,7 +89,7 @@ final class PluginProcess: Sendable {
     }
   }
 
-  /// Waits until it has ended, which its socket or pipe said or it was told to; after the time it is made to. Blocks.
+  /// Waits for it to exit, kills it after the timeout, and reaps it. Blocks.
   func reap(within time: Duration) -> Ending {
     var waited: UInt64 = 0
     while !process.hasEnded, waited < time.milliseconds {
@@ -112,10 +113,10 @@ final class PluginProcess: Sendable {
     }
   }
 
-  /// Waits until ``reap(within:)``, on the thread that listens, is done; after the time the process is made to end. Blocks.
+  /// Waits until ``reap(within:)``, on the reader thread, is done; kills the process after the timeout. Blocks.
   ///
-  /// - Returns: Whether it is done; false when that thread still waits after three times the time, for what the process
-  ///   started and this cannot end.
+  /// - Returns: Whether it is done; false if that thread is still waiting after three times the timeout, for a child
+  ///   process that cannot be killed.
   func awaitReaped(within time: Duration) -> Bool {
     var waited: UInt64 = 0
     while !isReaped.withLock({ $0 }) {

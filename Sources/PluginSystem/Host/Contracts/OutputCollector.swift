@@ -19,7 +19,7 @@ final class OutputCollector: Sendable {
   private let over: (read: OwnedDescriptor, write: OwnedDescriptor)
   private let writeEnd: Mutex<OwnedDescriptor?>
 
-  /// Makes a pipe; nil when no descriptors are left.
+  /// Creates a pipe; nil when no descriptors are left.
   init?(limit: Int) {
     guard let ends = try? OwnedDescriptor.pipe(), let over = try? OwnedDescriptor.pipe() else { return nil }
     readEnd = ends.read
@@ -29,7 +29,7 @@ final class OutputCollector: Sendable {
     _ = fcntl(readEnd.number, F_SETFL, O_NONBLOCK)
   }
 
-  /// The end that is written to; it is the taker's alone.
+  /// Hands over the pipe's write end.
   func takeWriteEnd() -> OwnedDescriptor { writeEnd.withLock { $0.take() } ?? readEnd }
 
   /// Collects while a call runs. The call is cancelled if it writes more than the limit.

@@ -1,11 +1,11 @@
 public import QuorateContracts
 internal import QuoratePluginMessages
 
-/// An issuer from outside. What it returns is checked by the runner as any other's.
+/// An external issuer. What it returns is checked by the runner as any other's.
 public struct RemoteCertIssuer: CertIssuer {
   private let plugin: RemotePlugin
 
-  /// Makes an issuer of a plugin.
+  /// Creates an issuer of a plugin.
   public init(_ plugin: RemotePlugin) { self.plugin = plugin }
 
   /// Asks for the CA.

@@ -1,11 +1,11 @@
 public import QuorateContracts
 internal import QuoratePluginMessages
 
-/// A manifest writer from outside. Impossible values in its answers are refused on arrival.
+/// An external manifest writer. Impossible values in its answers are refused on arrival.
 public struct RemoteManifestWriter: ManifestWriter {
   private let plugin: RemotePlugin
 
-  /// Makes a manifest writer of a plugin.
+  /// Creates a manifest writer of a plugin.
   public init(_ plugin: RemotePlugin) { self.plugin = plugin }
 
   /// Asks what must be known of a host.

@@ -2,16 +2,16 @@ public import QuorateContracts
 public import QuoratePluginMessages
 internal import Synchronization
 
-/// A plugin from outside, whatever its kind and wherever it runs: started and configured before the first question, once.
+/// An external plugin, whatever its kind and wherever it runs: started and configured once, before the first call.
 ///
-/// An adaptor of a kind (``RemoteCertIssuer``) is one line a requirement of its contract over this.
+/// The adapter for a kind (``RemoteCertIssuer``) needs one line for each requirement of its contract.
 public final class RemotePlugin: Sendable {
   /// Starts the plugin.
   public typealias Start = @Sendable () async throws(PluginFault) -> any PluginCarrier
 
   /// How long a plugin may take for one answer by default.
   public static let answering = Duration.seconds(300)
-  /// How long a plugin may take to take its configuration: one that may take longer than others for an answer may here too.
+  /// The timeout for configuring a plugin. One with a longer timeout for answers gets that here too.
   ///
   /// - Parameter deadline: How long it may take for an answer.
   public static func configuring(answering deadline: Duration) -> Duration {
@@ -28,11 +28,11 @@ public final class RemotePlugin: Sendable {
   /// The start, which all calls share.
   private struct Starting {
     var task: Task<Result<any PluginCarrier, PluginError>, Never>
-    /// How many wait for it, or waited until it had come to its end.
+    /// How many calls are waiting for it, or waited until it completed.
     var waiting = 0
   }
 
-  /// Makes a value; starts nothing.
+  /// Creates a value; starts nothing.
   ///
   /// - Parameters:
   ///   - name: The plugin's name in the configuration, for errors.
@@ -46,7 +46,7 @@ public final class RemotePlugin: Sendable {
     self.start = start
   }
 
-  /// Puts a question, and reads the answer.
+  /// Calls a function and decodes the reply.
   public func call<Question, Answer>(
     _ function: PluginFunction<Question, Answer>, _ question: Question
   ) async throws(PluginError) -> Answer {
@@ -55,7 +55,7 @@ public final class RemotePlugin: Sendable {
     }
   }
 
-  /// Likewise; nil: the plugin does not know the question.
+  /// The same; nil if the plugin does not have the function.
   func callIfKnown<Question, Answer>(
     _ function: PluginFunction<Question, Answer>, _ question: Question
   ) async throws(PluginError) -> Answer? {
@@ -65,16 +65,16 @@ public final class RemotePlugin: Sendable {
     }
   }
 
-  /// Why a question was not answered.
+  /// Why a call failed.
   enum CallFailure: Error {
-    /// The plugin cannot be started, or the question cannot be put.
+    /// The plugin cannot be started, or the request cannot be encoded.
     case unusable(PluginError)
-    /// The plugin did what it must not.
+    /// The plugin broke the protocol.
     case fault(PluginFault)
-    /// The plugin says why.
+    /// The plugin reported an error.
     case said(Failure)
 
-    /// As the contracts of Core tell it.
+    /// The failure as a ``PluginError``.
     func pluginError(_ name: String) -> PluginError {
       switch self {
       case .unusable(let error): error
@@ -85,7 +85,7 @@ public final class RemotePlugin: Sendable {
     }
   }
 
-  /// Puts a question, and reads the answer, with a deadline of its own; nil: none.
+  /// Calls a function and decodes the reply, with its own timeout; nil: none.
   func ask<Question, Answer>(
     _ function: PluginFunction<Question, Answer>, _ question: Question, deadline: Duration?
   ) async throws(CallFailure) -> Answer {
@@ -117,7 +117,7 @@ public final class RemotePlugin: Sendable {
             _ = try await Self.ask(
               carrier, name, .configure, setup, deadline: Self.configuring(answering: deadline))
           } catch {
-            // What it has begun for its configuration is for it to end.
+            // Let it clean up what it started while it was configured.
             await carrier.close()
             throw error.pluginError(name)
           }
@@ -130,7 +130,7 @@ public final class RemotePlugin: Sendable {
     return try await withTaskCancellationHandler {
       await task.value
     } onCancel: {
-      // The last one that waits for it breaks it off.
+      // The last waiting call cancels the start.
       let isWanted = starting.withLock { starting in
         starting?.waiting -= 1
         return starting.map { $0.waiting > 0 } ?? false

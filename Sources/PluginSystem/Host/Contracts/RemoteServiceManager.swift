@@ -1,11 +1,11 @@
 public import QuorateContracts
 internal import QuoratePluginMessages
 
-/// A service manager from outside. Impossible values in its answers are refused on arrival.
+/// An external service manager. Impossible values in its answers are refused on arrival.
 public struct RemoteServiceManager: ServiceManager {
   private let plugin: RemotePlugin
 
-  /// Makes a service manager of a plugin.
+  /// Creates a service manager of a plugin.
   public init(_ plugin: RemotePlugin) { self.plugin = plugin }
 
   /// Asks what must be known of a host.

@@ -1,15 +1,15 @@
 public import QuorateContracts
 internal import QuoratePluginMessages
 
-/// A store for snapshots from outside. Even a small file's content goes through descriptors lent to the plugin, so
-/// that an author has only one way to write.
+/// An external snapshot store. Even a small file's content goes through descriptors lent to the plugin, so that an
+/// author has only one case to handle.
 public struct RemoteSnapshotStore: SnapshotStore {
-  /// The fewest bytes that a store may move in a second, on average: it has that much more time for a large file.
+  /// The lowest average throughput in bytes per second. It extends the timeout for a large file.
   private static let slowest: Int64 = 64 << 10
 
   private let plugin: RemotePlugin
 
-  /// Makes a store of a plugin.
+  /// Creates a store of a plugin.
   public init(_ plugin: RemotePlugin) { self.plugin = plugin }
 
   /// Asks for the files.
@@ -39,7 +39,7 @@ public struct RemoteSnapshotStore: SnapshotStore {
     return file
   }
 
-  /// Lends the descriptor to write a file to. There is no time limit, because the file's size is unknown.
+  /// Lends the descriptor to write a file to. There is no timeout, because the file's size is unknown.
   public func get(_ request: GetRequest) async throws(SnapshotStoreError) -> GetReply {
     let what = "the store \(plugin.name) does not return \(request.name)"
     try check(request.name)

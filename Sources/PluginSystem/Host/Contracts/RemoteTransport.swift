@@ -3,8 +3,8 @@ public import QuorateContracts
 internal import QuoratePluginMessages
 internal import Synchronization
 
-/// A transport from outside. Bytes and secrets of a command's input go with the question; large input, and all
-/// output, goes through descriptors lent to the plugin.
+/// An external transport. Bytes and secrets of a command's input go with the question; large input, and all output,
+/// goes through descriptors lent to the plugin.
 public final class RemoteTransport: Transport {
   /// More bytes than this go through a descriptor.
   private static let largestPart = 4 << 20
@@ -12,7 +12,7 @@ public final class RemoteTransport: Transport {
   private let plugin: RemotePlugin
   private let names = Mutex<[ConnectionHandle: String]>([:])
 
-  /// Makes a transport of a plugin.
+  /// Creates a transport of a plugin.
   public init(_ plugin: RemotePlugin) { self.plugin = plugin }
 
   /// Asks for a connection.
@@ -24,7 +24,7 @@ public final class RemoteTransport: Transport {
       return nil
     }
     if let other {
-      // Whatever was asked of one of them would happen on who knows which.
+      // A call for one of them could end up on either host.
       throw TransportError(
         .internal, host: request.name,
         why: "the plugin \(plugin.name) gave the connection to \(request.name) the number of the one to \(other)",
@@ -72,13 +72,13 @@ public final class RemoteTransport: Transport {
     return number
   }
 
-  /// Asks for the end of a connection.
+  /// Closes a connection.
   public func close(_ connection: ConnectionHandle) async {
     guard let name = names.withLock({ $0.removeValue(forKey: connection) }) else { return }
     _ = try? await ask(.transportClose, ConnectionQuestion(connection), name, deadline: plugin.deadline)
   }
 
-  /// Asks for the end of all, and ends the plugin.
+  /// Shuts down the transport and stops the plugin.
   public func shutdown() async {
     guard plugin.isStarted else { return }
     _ = try? await ask(.transportShutdown, NoAnswer(), "", deadline: .seconds(10))

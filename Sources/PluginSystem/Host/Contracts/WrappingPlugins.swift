@@ -3,12 +3,12 @@ public import QuorateContracts
 internal import QuoratePluginMessages
 internal import Synchronization
 
-/// A manifest writer from outside that changes what a bundled one answers.
+/// An external manifest writer that changes what a bundled one answers.
 public struct WrappingManifestWriter: ManifestWriter {
   private let inner: any ManifestWriter
   private let plugin: RemotePlugin
 
-  /// Makes a manifest writer.
+  /// Creates a manifest writer.
   ///
   /// - Parameters:
   ///   - inner: The bundled one.
@@ -33,12 +33,12 @@ public struct WrappingManifestWriter: ManifestWriter {
   }
 }
 
-/// A service manager from outside that changes what a bundled one answers.
+/// An external service manager that changes what a bundled one answers.
 public struct WrappingServiceManager: ServiceManager {
   private let inner: any ServiceManager
   private let plugin: RemotePlugin
 
-  /// Makes a service manager.
+  /// Creates a service manager.
   ///
   /// - Parameters:
   ///   - inner: The bundled one.
@@ -61,11 +61,11 @@ public struct WrappingServiceManager: ServiceManager {
   }
 }
 
-/// A bundled issuer that signs only what a plugin from outside approves. The plugin sees requests, and never the CA's key.
+/// A bundled issuer that signs only what an external plugin approves. The plugin sees requests, and never the CA's key.
 public final class ApprovedIssuer: CertIssuer {
   private let inner: any CertIssuer
   private let plugin: RemotePlugin
-  /// The signing requests that were approved in this run: what the issuer refuses for now is not approved again.
+  /// The signing requests that were approved in this run, so that a retry needs no new approval.
   private let approved = Mutex<Set<[UInt8]>>([])
 
   /// Both tokens of a pending request, for the plugin that approves it and for the issuer: each gets its own back.
@@ -84,7 +84,7 @@ public final class ApprovedIssuer: CertIssuer {
     var text: String { (try? JSONEncoder().encode(self)).map { String(decoding: $0, as: UTF8.self) } ?? "" }
   }
 
-  /// Makes an issuer.
+  /// Creates an issuer.
   ///
   /// - Parameters:
   ///   - inner: Signs.
@@ -135,7 +135,7 @@ public final class ApprovedIssuer: CertIssuer {
     }
   }
 
-  /// A reply whose token, if it has one, stands beside the other one's.
+  /// A reply whose token, if it has one, is stored with the other party's.
   private static func keeping(
     _ reply: IssueReply, _ tokens: Tokens?, _ own: WritableKeyPath<Tokens, String?>
   ) -> IssueReply {

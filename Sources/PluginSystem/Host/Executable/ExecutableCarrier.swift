@@ -6,7 +6,7 @@ internal import Synchronization
 /// A plugin that is a program of its own, in any language: JSON lines on its standard input and output. It can be of every
 /// kind but a transport, which answers with file descriptors.
 public final class ExecutableCarrier: PluginCarrier {
-  /// Who the plugin says it is.
+  /// The identity that the plugin reports.
   public let identity: PluginIdentity
   private let connection: Connection
 
@@ -14,12 +14,12 @@ public final class ExecutableCarrier: PluginCarrier {
   ///
   /// - Parameters:
   ///   - file: The executable; opened, if the file that was checked must be the one started.
-  ///   - kind: What it is to be.
+  ///   - kind: The kind to run it as.
   ///   - hostVersion: The version of Quorate.
   ///   - limits: What the process may do.
-  ///   - program: What is started as `quorate plugin-host`; this program.
+  ///   - program: The program to run as `quorate plugin-host`; this program.
   ///   - secrets: The source of secrets that the plugin asks for; nil: there are none.
-  ///   - log: Takes what the plugin writes for people, on any thread.
+  ///   - log: Receives the plugin's log lines, on any thread.
   public static func start(
     executable file: PluginFile, kind: PluginKind, hostVersion: String, limits: ChildCarrier.Limits = .init(),
     program: String = "/proc/self/exe", secrets: (any SecretSource)? = nil,
@@ -62,7 +62,7 @@ public final class ExecutableCarrier: PluginCarrier {
     self.connection = connection
   }
 
-  // Its input ends, and so does it; the thread that listens sees its output end, and waits for the process.
+  // Closing its input makes it exit; the reader thread then reaps it.
   deinit { connection.writer.close() }
 
   /// Whether it may start programs.
@@ -71,20 +71,20 @@ public final class ExecutableCarrier: PluginCarrier {
   /// The number of its process.
   public var processID: Int32 { connection.process.id }
 
-  /// Puts a question to the plugin.
+  /// Calls a function of the plugin.
   public func call(
     _ function: String, _ message: PluginMessage, deadline: Duration?
   ) async throws(PluginFault) -> CarriedReply {
     try await connection.call(function, message, deadline: deadline)
   }
 
-  /// Asks the plugin nothing more, and ends its process.
+  /// Fails all calls and kills the plugin's process.
   public func end(_ fault: PluginFault) {
     connection.pending.end(fault, call: 0)
     connection.process.kill()
   }
 
-  /// Ends the plugin's process; after five seconds it is made to.
+  /// Asks the plugin's process to exit, and kills it after five seconds.
   public func close() async {
     connection.pending.end(PluginFault(plugin: identity.id, .closed))
     connection.writer.close()
@@ -98,7 +98,7 @@ public final class ExecutableCarrier: PluginCarrier {
     let question = try Self.message(HostDescription(quorate: hostVersion, kind: kind), name)
     let reply: CarriedReply
     do throws(PluginFault) { reply = try await connection.call(function, question, deadline: time) } catch {
-      // One that ended before it was asked ended all the same.
+      // If it exited before the call was sent, report that exit.
       guard case .ended(let earlier) = error.kind else { throw error }
       var fault = earlier
       (fault.plugin, fault.call) = (name, function)
@@ -120,7 +120,7 @@ public final class ExecutableCarrier: PluginCarrier {
 }
 
 extension PluginIdentity {
-  /// Checks what an executable says of itself, as ``DescriptorReader`` does it with a library's descriptor.
+  /// Checks an executable's description, as ``DescriptorReader`` checks a library's descriptor.
   init(
     _ description: PluginDescription, plugin: String, kind: PluginKind, hostVersion: String
   ) throws(PluginFault) {

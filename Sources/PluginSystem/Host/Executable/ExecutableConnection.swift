@@ -32,7 +32,7 @@ extension ExecutableCarrier {
       process = child.process
     }
 
-    /// Puts a question.
+    /// Calls a function.
     func call(
       _ function: String, _ message: PluginMessage, deadline: Duration?
     ) async throws(PluginFault) -> CarriedReply {
@@ -53,14 +53,14 @@ extension ExecutableCarrier {
           cancel: { [writer] call in writer.cancel(call) }, end: { [process] in process.kill() }))
     }
 
-    /// Takes what the executable writes, until it ends, and says why it did. Blocks for as long.
+    /// Reads the executable's output until it exits, and reports why it did. Blocks until then.
     func listen(
       _ output: OwnedDescriptor, _ errors: OwnedDescriptor, _ log: @Sendable (PluginLogLine) -> Void
     ) {
       var lines = LineReader(output, longest: PluginLine.longest)
       var words = LineReader(errors, longest: 65_536)
       var fault: PluginFault.Kind?
-      // Whether the fault is a last line without its end: the piece of an answer, maybe.
+      // Whether the fault is an unterminated last line, which may be part of a reply.
       var isTorn = false
       var said = CrashOutput()
       var lineCount = 0
@@ -83,7 +83,7 @@ extension ExecutableCarrier {
           pollfd(fd: isErrorOutputOpen ? words.number : -1, events: Int16(POLLIN), revents: 0),
           pollfd(fd: lastMoment == nil ? process.end?.number ?? -1 : -1, events: Int16(POLLIN), revents: 0),
         ]
-        // Its last words may still come when its output has ended.
+        // Standard error may still have lines after standard output has closed.
         let time = lastMoment != nil ? 0 : isOutputOpen ? -1 : Int32(PluginLimits.grace.milliseconds)
         let count = poll(&waited, 3, time)
         if count == 0 { break }
@@ -107,12 +107,12 @@ extension ExecutableCarrier {
           if lines.isTooLong, fault == nil {
             fault = .tooLarge(what: "a line of more than \(PluginLine.longest) bytes", limit: PluginLine.longest)
           }
-          // What else comes from it does not count, but its words do.
+          // Further output is ignored, but standard error is still read.
           if fault != nil, !isTorn { process.kill() }
         }
       }
       let ending = process.reap(within: isErrorOutputOpen && lastMoment == nil ? .zero : PluginLimits.grace)
-      // Who crashed while it wrote an answer has crashed.
+      // If it crashed in the middle of a reply, report the crash.
       if isTorn, ending != .exited(0), ending != .killed { fault = nil }
       let kind = fault ?? ending.fault(ifKilled: "it closed its standard output")
       pending.end(PluginFault(plugin: pending.name, kind, said: said.text, mayStartPrograms: mayStartPrograms))

@@ -12,7 +12,7 @@ struct ExecutableProcess: Sendable {
   /// Our end of the socket that descriptors are passed through; nil: it is given none.
   let streams: OwnedDescriptor?
 
-  /// Starts it. Blocks for some milliseconds.
+  /// Starts it. Blocks for a few milliseconds.
   ///
   /// - Parameters:
   ///   - path: The executable.

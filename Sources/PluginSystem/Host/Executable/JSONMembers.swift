@@ -61,7 +61,7 @@ struct JSONMembers {
       let rest = list[(place + 1)...]
       guard let end = rest.firstIndex(of: UInt8(ascii: "\"")) else { return false }
       var text: [UInt8] = []
-      // So that the text is in one place, which the taker wipes.
+      // Keeps the text in one allocation, which the receiver wipes.
       text.reserveCapacity(end - place)
       text.append(contentsOf: list[place + 1..<end].lazy.filter { $0 != UInt8(ascii: "\\") })
       guard take(&text) else { return false }

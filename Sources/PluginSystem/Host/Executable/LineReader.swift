@@ -4,7 +4,7 @@ internal import QuoratePluginMessages
 
 /// Lines from a pipe, in memory that is wiped: they may hold secrets. For one thread.
 struct LineReader: ~Copyable {
-  /// What came of an attempt.
+  /// The result of a read.
   enum Outcome { case more, ended }
 
   private let descriptor: OwnedDescriptor

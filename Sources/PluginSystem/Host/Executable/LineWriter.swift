@@ -10,7 +10,7 @@ final class LineWriter: Sendable {
   private enum Part: Sendable {
     case bytes([UInt8])
     case secret(SecretBytes)
-    /// No part of the line: they are passed through a socket before it.
+    /// Not part of the line: they are passed through a socket before it.
     case descriptors([OwnedDescriptor], through: OwnedDescriptor)
   }
 
@@ -65,7 +65,7 @@ final class LineWriter: Sendable {
     return queue(line + [.bytes(text + Array("}\n".utf8))])
   }
 
-  /// Says that a call is no longer waited for.
+  /// Cancels a call.
   func cancel(_ call: UInt64) { _ = queue([.bytes(Array("{\"cancel\":\(call)}\n".utf8))]) }
 
   /// Answers a question; nil: there is no such secret.

@@ -9,7 +9,7 @@ enum PluginLine: Sendable {
 
   /// The answer to a call.
   case reply(call: UInt64, CarriedReply)
-  /// For people.
+  /// A log line.
   case log(level: UInt32, isProgress: Bool, [UInt8])
   /// It asks for a secret.
   case question(UInt64, purpose: String, subject: String)
@@ -51,8 +51,8 @@ enum PluginLine: Sendable {
     throw garbage("a line on its standard output has none of reply, log, progress and question")
   }
 
-  /// A line of words, as the end of a sentence. A line that was meant as a message may contain a secret, and is not
-  /// shown.
+  /// A plain line, quoted for the end of a sentence. A line that was meant as a message may contain a secret, and is
+  /// not shown.
   private static func shown(_ line: UnsafeBufferPointer<UInt8>) -> String {
     if line.contains(UInt8(ascii: "{")) { return "" }
     return ": " + String(decoding: line.prefix(80), as: UTF8.self).debugDescription + (line.count > 80 ? "…" : "")

@@ -12,7 +12,7 @@ struct DescriptorReader {
   /// The major version of the contract.
   static let major = Int(QUORATE_ABI_MAJOR)
 
-  /// The sizes of the structs in ABI 1.0, which no plugin's is below.
+  /// The sizes of the structs in ABI 1.0, the minimum for any plugin.
   private static let descriptorSize = MemoryLayout<quorate_descriptor>.offset(of: \.functions).map { $0 + 8 } ?? 64
   private static let functionsSize = MemoryLayout<quorate_functions>.offset(of: \.cancel).map { $0 + 8 } ?? 48
 
@@ -113,7 +113,7 @@ struct DescriptorReader {
     var minor: UInt16
   }
 
-  /// What the other side has of a struct; what it lacks stays zero.
+  /// Copies as much of a struct as the plugin has; the rest stays zero.
   static func copy<Struct: BitwiseCopyable>(_ start: UnsafeRawPointer, size: UInt32, into target: inout Struct) {
     withUnsafeMutableBytes(of: &target) { bytes in
       bytes.copyMemory(from: UnsafeRawBufferPointer(start: start, count: min(Int(size), bytes.count)))

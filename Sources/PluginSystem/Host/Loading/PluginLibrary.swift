@@ -9,7 +9,7 @@ internal import Synchronization
 struct PluginLibrary: Sendable {
   let identity: PluginIdentity
   let functions: PluginFunctions
-  /// What libraries were loaded from, for as long as the process lives.
+  /// The files that libraries were loaded from. Static because `dlopen`'s table of names is process-wide.
   private static let loaded = Mutex<[OwnedDescriptor]>([])
 
   /// Loads a library and reads its descriptor. Blocks, and runs code of the library.
@@ -24,7 +24,7 @@ struct PluginLibrary: Sendable {
     }
     var path = file.path
     if let descriptor = file.descriptor {
-      // The loader takes two equal names for one library: the number must never be another file's.
+      // The dynamic linker treats equal names as one library, so this number must never be reused for another file.
       Self.loaded.withLock { $0.append(descriptor) }
       path = "/proc/self/fd/\(descriptor.number)"
     }
@@ -43,9 +43,9 @@ struct PluginLibrary: Sendable {
 
 /// The functions of a plugin (`quorate_functions`): all are there.
 ///
-/// `@unchecked Sendable` is proved by this: nothing is written after `init`. The functions are C's, in a library that is never
-/// unloaded, and the ABI has them called on any thread (quorate_plugin.h, THREADS). `userdata` is only handed to `create`,
-/// which gets a thread of its own.
+/// `@unchecked Sendable` is safe: nothing is written after `init`. The functions are C's, in a library that is never
+/// unloaded, and the ABI has them called on any thread (quorate_plugin.h, THREADS). `userdata` is only handed to
+/// `create`, which gets its own thread.
 struct PluginFunctions: @unchecked Sendable {
   let userdata: UnsafeMutableRawPointer?
   let create:

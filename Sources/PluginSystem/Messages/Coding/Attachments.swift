@@ -7,7 +7,7 @@ public struct Attachments: Sendable {
   /// The descriptors, in the order of theirs.
   public private(set) var descriptors: [OwnedDescriptor]
 
-  /// Makes a collection.
+  /// Creates a collection.
   public init(secrets: [SecretBytes] = [], descriptors: [OwnedDescriptor] = []) {
     self.secrets = secrets
     self.descriptors = descriptors
@@ -53,7 +53,7 @@ public struct SecretReference: Sendable, Codable, Hashable {
 
   private enum CodingKeys: String, CodingKey { case index = "$secret" }
 
-  /// Makes a reference.
+  /// Creates a reference.
   public init(index: Int) { self.index = index }
 }
 
@@ -64,6 +64,6 @@ public struct DescriptorReference: Sendable, Codable, Hashable {
 
   private enum CodingKeys: String, CodingKey { case index = "$descriptor" }
 
-  /// Makes a reference.
+  /// Creates a reference.
   public init(index: Int) { self.index = index }
 }

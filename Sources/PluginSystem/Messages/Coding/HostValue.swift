@@ -39,7 +39,7 @@ enum HostValue {
   /// `0600`, `01777`: with a zero first whatever the mode, unlike `octalText`. C programs know octal numbers by it.
   static func octal(_ mode: UInt16) -> String { "0" + String(mode, radix: 8) }
 
-  /// Text for people, of up to 4096 characters, without what could steer a terminal.
+  /// Text to display, of up to 4096 characters, without terminal control characters.
   static func shown(_ text: String) -> String {
     // Most of it is plain, and looking up what kind each character is takes long.
     if text.utf8.count <= 4096, text.utf8.allSatisfy({ (32...126).contains($0) }) { return text }

@@ -62,7 +62,7 @@ extension PluginMessage {
     case DecodingError.keyNotFound(let key, let context):
       "\(place(context.codingPath + [key])) is missing"
     case DecodingError.typeMismatch(_, let context) where !context.codingPath.isEmpty:
-      "\(place(context.codingPath)) has another type than it should"
+      "\(place(context.codingPath)) has the wrong type"
     case DecodingError.valueNotFound(_, let context): "\(place(context.codingPath)) is null"
     case DecodingError.dataCorrupted(let context):
       context.codingPath.isEmpty ? "it is not a JSON object" : "\(place(context.codingPath)) is not what it should be"

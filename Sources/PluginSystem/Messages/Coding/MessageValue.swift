@@ -25,6 +25,6 @@ public struct MessageFault: Error, Sendable, Hashable {
   /// Its fault, as a sentence without a full stop.
   public var why: String
 
-  /// Makes a fault.
+  /// Creates a fault.
   public init(_ why: String) { self.why = why }
 }

@@ -28,7 +28,7 @@ public struct Approvals: MessageValue {
   /// The ids of requests, each with what keeps it from being signed: `pending` or `refused`; nil: nothing.
   public var approvals: [(id: String, objection: IssueAnswer?)]
 
-  /// Makes a value.
+  /// Creates a value.
   public init(_ approvals: [(id: String, objection: IssueAnswer?)]) { self.approvals = approvals }
 
   /// Reads the value.

@@ -17,14 +17,14 @@ public struct PluginSetup: MessageValue {
     public var baseFolder: String
   }
 
-  /// What it is to be.
+  /// The kind to run it as.
   public var kind: PluginKind
   /// What is under `with:`, checked against the plugin's schema.
   public var settings: SettingsValue
   /// The folder that relative paths in the settings start from.
   public var baseFolder: String
 
-  /// Makes a value.
+  /// Creates a value.
   public init(kind: PluginKind, settings: SettingsValue, baseFolder: String) {
     self.kind = kind
     self.settings = settings
@@ -48,7 +48,7 @@ public struct NoAnswer: MessageValue {
   /// The object on the wire: empty but for the version.
   public struct Body: Codable, Sendable {}
 
-  /// Makes a value.
+  /// Creates a value.
   public init() {}
 
   /// Reads the value.

@@ -1,11 +1,11 @@
 public import QuorateContracts
 
 extension PluginFunction where Question == HostDescription, Answer == PluginDescription {
-  /// Who is it? The first question to an executable; a library has its descriptor for that.
+  /// Asks an executable for its identity. This is always the first request; a library has a descriptor instead.
   public static var describe: Self { Self("describe") }
 }
 
-/// Who asks.
+/// The host that asks.
 public struct HostDescription: MessageValue {
   /// The object on the wire.
   public struct Body: Codable, Sendable {
@@ -20,7 +20,7 @@ public struct HostDescription: MessageValue {
   /// Which kind of plugin is needed.
   public var kind: PluginKind
 
-  /// Makes a value.
+  /// Creates a value.
   public init(quorate: String, kind: PluginKind) {
     self.quorate = quorate
     self.kind = kind
@@ -36,7 +36,7 @@ public struct HostDescription: MessageValue {
   public func body(_ attached: inout Attachments) -> Body { Body(quorate: quorate, kind: kind.rawValue) }
 }
 
-/// Who a plugin says it is: what `quorate_descriptor` is for a library.
+/// The identity that an executable reports. A library has `quorate_descriptor` instead.
 public struct PluginDescription: MessageValue, Hashable {
   /// The object on the wire.
   public struct Body: Codable, Sendable {

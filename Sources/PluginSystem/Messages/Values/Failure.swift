@@ -10,10 +10,10 @@ public struct Failure: MessageValue, Error, Hashable {
     public var fix: String?
     /// The setting at fault, as a path below `with:`.
     public var setting: String?
-    /// What kind of failure it is. Of a transport: `unreachable`, `authentication-failed` (``TransportError/Code``); of a
-    /// snapshot store: `absent`, `locked` (``SnapshotStoreError/Code``).
+    /// What kind of failure it is. For a transport: `unreachable`, `authentication-failed` (``TransportError/Code``);
+    /// for a snapshot store: `absent`, `locked` (``SnapshotStoreError/Code``).
     public var code: String?
-    /// Of a snapshot store: what failed, in a sentence without a full stop; absent: Quorate says which call it was.
+    /// For a snapshot store: what failed, in a sentence without a full stop; absent: Quorate names the call.
     public var what: String?
   }
 
@@ -23,9 +23,9 @@ public struct Failure: MessageValue, Error, Hashable {
   public var fix: String
   /// The setting at fault, as a path below `with:`; nil if no setting is at fault.
   public var setting: String?
-  /// Of a transport or a snapshot store: what kind of failure it is, by name.
+  /// For a transport or a snapshot store: the error code.
   public var code: String?
-  /// Of a snapshot store: what failed; nil: it does not say.
+  /// For a snapshot store: what failed; nil if the store does not say.
   public var what: String?
 
   /// The failure that an error describes.

@@ -132,14 +132,14 @@ public struct IssueReplies: MessageValue {
   /// The answers.
   public var replies: [IssueReply]
 
-  /// Makes a value.
+  /// Creates a value.
   public init(_ replies: [IssueReply]) { self.replies = replies }
 
   /// Reads the value.
   public init(body: Body, attached: Attachments) throws(MessageFault) {
     replies = []
     for reply in body.replies {
-      // No id that was asked for holds what is replaced here.
+      // No requested id contains the characters that are replaced here.
       let id = HostValue.shown(reply.id)
       switch (reply.issued, reply.pending, reply.refused) {
       case (let text?, nil, nil):

@@ -24,7 +24,7 @@ extension PluginFunction where Question == DeleteQuestion, Answer == NoAnswer {
 public struct StoredFileBody: Codable, Sendable {
   /// Its name, unique in the store: 1 to 255 bytes without `/` and control characters, and neither `.` nor `..`.
   public var name: String
-  /// What people call it, and can give to `quorate restore`: a path, or `acme://…/NAME` of the store `acme`.
+  /// The address that users see and can pass to `quorate restore`: a path, or `acme://…/NAME` for the store `acme`.
   public var address: String
   /// Its size.
   public var bytes: Int64
@@ -56,7 +56,7 @@ public struct StoredFileList: MessageValue {
   /// The files.
   public var files: [StoredFile]
 
-  /// Makes a value.
+  /// Creates a value.
   public init(_ files: [StoredFile]) { self.files = files }
 
   /// Reads the value.
@@ -75,9 +75,9 @@ public struct PutQuestion: MessageValue {
   public struct Body: Codable, Sendable {
     /// Its name.
     public var name: String
-    /// Its size: so many bytes are to be read, and no more.
+    /// Its size: read exactly this many bytes.
     public var bytes: Int64
-    /// What is in it: a file that is read from where it stands, or a pipe that is written meanwhile.
+    /// Its content: a file to read from its current offset, or a pipe that is written concurrently.
     public var content: DescriptorReference
   }
 
@@ -88,7 +88,7 @@ public struct PutQuestion: MessageValue {
   /// What is in it.
   public var content: OwnedDescriptor
 
-  /// Makes a value.
+  /// Creates a value.
   public init(name: String, bytes: Int64, content: OwnedDescriptor) {
     self.name = name
     self.bytes = bytes
@@ -118,7 +118,7 @@ public struct PutAnswer: MessageValue {
   /// The file.
   public var file: StoredFile
 
-  /// Makes a value.
+  /// Creates a value.
   public init(_ file: StoredFile) { self.file = file }
 
   /// Reads the value.
@@ -143,7 +143,7 @@ public struct GetQuestion: MessageValue {
   /// Where it goes.
   public var output: OwnedDescriptor
 
-  /// Makes a value.
+  /// Creates a value.
   public init(name: String, output: OwnedDescriptor) {
     self.name = name
     self.output = output
@@ -169,7 +169,7 @@ public struct GetAnswer: MessageValue {
   /// Its size.
   public var bytes: Int64
 
-  /// Makes a value.
+  /// Creates a value.
   public init(bytes: Int64) { self.bytes = bytes }
 
   /// Reads the value.
@@ -190,7 +190,7 @@ public struct DeleteQuestion: MessageValue {
   /// Its name.
   public var name: String
 
-  /// Makes a value.
+  /// Creates a value.
   public init(name: String) { self.name = name }
 
   /// Reads the value.

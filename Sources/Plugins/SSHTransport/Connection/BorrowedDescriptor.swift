@@ -2,8 +2,8 @@ internal import CLibSSH2
 import Glibc
 internal import QuorateContracts
 
-/// A descriptor of the caller's, used through a duplicate: the caller may close its own at any time, and one
-/// descriptor may serve two purposes at once (epoll takes each number only once).
+/// A caller's descriptor, used through a duplicate: the caller may close its own at any time, and one descriptor may
+/// serve two purposes at once (epoll takes each number only once).
 final class BorrowedDescriptor {
   /// Reads and writes without blocking.
   let io: DescriptorIO

@@ -22,7 +22,7 @@ final class CommandExchange {
     case broken(SSHFailure)
   }
 
-  /// The rights that it runs with.
+  /// The privileges that it runs with.
   var form: ElevationForm { dialogue.form }
   /// Its channel.
   let channel: SSHChannel
@@ -42,7 +42,7 @@ final class CommandExchange {
   private var errorOutput: [UInt8] = []
   private var errorLimit = 0
 
-  /// Makes an exchange for a command line on a fresh channel.
+  /// Creates an exchange for a command line on a fresh channel.
   ///
   /// - Parameter checksSudo: Whether to leave out `sudo -n` if it counts as a failed login.
   init(_ form: ElevationForm, on channel: SSHChannel, host: String, user: String, checksSudo: Bool) {

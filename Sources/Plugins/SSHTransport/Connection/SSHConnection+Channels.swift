@@ -41,7 +41,8 @@ extension SSHConnection {
   static let maxSessions = 8
   /// The window of a session channel. At 50 ms it allows 80 MB/s, and it limits how much is kept for a slow reader.
   static let window: UInt32 = 4 << 20
-  /// Above this round-trip time (in nanoseconds) a shell is started ahead. Below it that costs more than it saves.
+  /// Above this round-trip time (in nanoseconds) a shell is started in advance. Below it, that costs more than it
+  /// saves.
   static let highLatency: UInt64 = 5_000_000
   /// How many commands every run has for a host: the lock, and the survey. A third shell started ahead would be
   /// wasted in each run that finds nothing to change. So it waits until a third command was asked for: more will
@@ -50,7 +51,7 @@ extension SSHConnection {
 
   // MARK: Turns
 
-  /// Waits for a turn to run a command; turns are given in the order of asking.
+  /// Waits for a turn to run a command; turns are given in the order requested.
   func takeTurn(_ deadline: Deadline) async throws(TransportError) {
     let ticket = nextTicket
     nextTicket += 1

@@ -203,7 +203,7 @@ extension SSHConnection {
   ) -> TransportError {
     guard !wire.beginning.isEmpty else {
       return TransportError(
-        .unreachable, host: name, why: "\(address) closed the connection without a word",
+        .unreachable, host: name, why: "\(address) closed the connection without an SSH banner",
         fix: "sshd does that if too many log in at once (MaxStartups), or if it blocks this address (hosts.deny, "
           + "PerSourcePenalties): see its log")
     }

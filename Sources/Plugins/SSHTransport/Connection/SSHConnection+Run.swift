@@ -1,7 +1,7 @@
 internal import QuorateContracts
 
 extension SSHConnection {
-  /// The rights that an elevated command runs with on this host, as far as is known.
+  /// The privileges that an elevated command runs with on this host, as far as is known.
   var elevationForm: ElevationForm {
     guard settings.becomesRoot, user != "root" else { return .none }
     return isPasswordNeeded ? .sudoWithPassword : .sudo
@@ -19,7 +19,7 @@ extension SSHConnection {
     }
     while true {
       let form = request.elevated ? try await formToUse(&deadline) : .none
-      // Without a reply, nothing ran and nothing was read. The command is tried again, in the form that can answer.
+      // Without a reply, nothing ran and nothing was read. The command is retried, in the form that can answer.
       if let reply = try await attempt(request, form, &deadline) { return reply }
     }
   }
@@ -62,7 +62,7 @@ extension SSHConnection {
       }
       switch exchange.step(scratch: scratch) {
       case .moved:
-        // Between steps, other commands get their turn, and cancellation and time limits are noticed.
+        // Between steps, other commands get their turn, and cancellation and timeouts are noticed.
         session?.wire.flush()
         await Task.yield()
         if Task.isCancelled { throw cancelled }
@@ -144,7 +144,7 @@ extension SSHConnection {
 
   /// Makes sure that there is a password to answer sudo with.
   private func fetchPassword(_ deadline: inout Deadline) async throws(TransportError) {
-    // A password that was refused once is not tried again: hosts lock accounts.
+    // A password that was refused once is not retried: hosts lock accounts.
     if let passwordRefusal { throw passwordRefusal }
     guard await askForPassword(&deadline) else { throw .becomePasswordMissing(host: name, user: user) }
   }

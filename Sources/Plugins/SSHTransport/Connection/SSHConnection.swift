@@ -58,10 +58,10 @@ actor SSHConnection {
   var runningCount = 0
   /// How many commands have been given a channel.
   var begunCount = 0
-  /// Whether the host is far enough away for shells that are started ahead.
+  /// Whether the round trip is long enough to start shells in advance.
   var hasHighLatency = false
 
-  // Rights (SSHConnection+Run).
+  // Privileges (SSHConnection+Run).
   var becomePassword: SecretBytes?
   var isPasswordNeeded = false
   /// What is known about `sudo -n` on the host.
@@ -132,9 +132,9 @@ actor SSHConnection {
     loop.watch(descriptor, events | EPOLLONESHOT.rawValue) { [weak self] _ in self?.assumeIsolated { $0.wake() } }
   }
 
-  /// Waits within a time limit.
+  /// Waits within a timeout.
   ///
-  /// - Throws: The connection's loss; `cancelled`; or what `timeout` makes once the time is up.
+  /// - Throws: The connection's loss; `cancelled`; or what `timeout` makes on timeout.
   func pause(until deadline: Deadline) async throws(TransportError) {
     try check(deadline)
     let alarm = deadline.seconds.map { wake(after: $0) }
@@ -214,7 +214,7 @@ actor SSHConnection {
     updateInterest()
   }
 
-  // MARK: The end
+  // MARK: Closing
 
   /// Turns an error of libssh2 into the connection's loss, if it means that.
   func note(_ failure: SSHFailure) {
@@ -248,7 +248,7 @@ actor SSHConnection {
     wake()
   }
 
-  /// Ends the connection; everything under way on it fails.
+  /// Ends the connection; everything in progress on it fails.
   func close() {
     if lost == nil {
       lost = .closed(host: name)
@@ -260,9 +260,9 @@ actor SSHConnection {
     session = nil
   }
 
-  // MARK: Signs of life
+  // MARK: Keepalives
 
-  /// Asks for signs of life from now on.
+  /// Starts sending keepalives.
   func keepAlive() {
     guard settings.timeouts.keepAlive > 0 else { return }
     session?.setKeepAlive(interval: 1)

@@ -25,7 +25,7 @@ struct HostKeyPolicy: Sendable {
   let unreadable: [String]
   /// The file that a new key belongs in.
   let firstFile: String
-  /// The transport that can do what libssh2 cannot.
+  /// The transport to suggest for what libssh2 cannot do.
   let fallback: String
   /// Pinned fingerprints. If there are any, the files do not count.
   let pinned: [String]

@@ -19,14 +19,14 @@ actor JumpRoute {
   /// The longer route that keeps the connections, if this is a part of one.
   private let parent: JumpRoute?
   private var openings: [Int: Opening] = [:]
-  /// Connections that wait for a silent host. They still carry the streams that were opened before.
+  /// Connections that are waiting for an unresponsive host. They still carry the streams that were opened before.
   private var occupied: [(index: Int, opening: Opening)] = []
   /// How many seconds the hosts that are reached through a jump host wait for each other before another connection is
   /// made to it.
   private static let patience = 2.0
   private var isClosed = false
 
-  /// Makes a route; nil if the settings name no jump host.
+  /// Creates a route; nil if the settings name no jump host.
   init?(settings: SSHSettings, context: PluginContext, knownHosts: KnownHostsFiles, loops: [EventLoop]) {
     guard !settings.jump.isEmpty else { return nil }
     hops = settings.jump

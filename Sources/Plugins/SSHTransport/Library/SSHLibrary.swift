@@ -48,7 +48,7 @@ enum SSHOutcome<Value> {
 struct SSHFailure: Error, Sendable {
   /// One of the `LIBSSH2_ERROR_*`.
   var code: Int32
-  /// The library's own words.
+  /// The library's message.
   var message: String
 
   /// Whether the connection is gone.

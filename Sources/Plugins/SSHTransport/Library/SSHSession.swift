@@ -9,7 +9,7 @@ final class SSHSession {
   let wire: Wire
   private var session: OpaquePointer?
 
-  /// Makes a session over a connected socket; nil if there is no memory for it.
+  /// Creates a session over a connected socket; nil if there is no memory for it.
   init?(wire: Wire) {
     guard SSHLibrary.isReady, let session = wire.makeSession() else { return nil }
     self.wire = wire
@@ -117,20 +117,20 @@ final class SSHSession {
 
   // MARK: The session as a whole
 
-  /// Asks the host for a sign of life, if none was asked for within the interval.
+  /// Sends a keepalive, unless one was sent within the interval.
   func keepAlive() {
     guard let session else { return }
     var next: Int32 = 0
     libssh2_keepalive_send(session, &next)
   }
 
-  /// Sets how often ``keepAlive()`` may ask, in seconds.
+  /// Sets the minimum interval of ``keepAlive()``, in seconds.
   func setKeepAlive(interval: UInt32) {
     guard let session else { return }
     libssh2_keepalive_config(session, 1, interval)
   }
 
-  /// Says farewell.
+  /// Sends the disconnect message.
   func disconnect() {
     guard let session else { return }
     libssh2_session_disconnect_ex(session, SSH_DISCONNECT_BY_APPLICATION, "done", "")

@@ -21,7 +21,7 @@ final class Wire {
   private(set) var isLost = false
   /// How it ended: an `errno`; 0: the host closed it.
   private(set) var lostWith: Int32 = 0
-  /// The host's farewell, if it sent one.
+  /// The host's disconnect message, if it sent one.
   var disconnectMessage: String?
   /// Whether nothing is received for now.
   var holdsInput = false

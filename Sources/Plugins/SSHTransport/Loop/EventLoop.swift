@@ -34,7 +34,7 @@ final class EventLoop: SerialExecutor {
   private let bell: Int32
   private let state = Mutex(State())
 
-  /// Makes a loop; its thread starts when it is needed.
+  /// Creates a loop; its thread starts when it is needed.
   ///
   /// - Returns: Nil when the system has no descriptors left.
   init?(name: String) {
@@ -134,7 +134,7 @@ final class EventLoop: SerialExecutor {
     return token
   }
 
-  /// Forgets a timer.
+  /// Cancels a timer.
   func cancel(_ token: Token) { state.withLock { _ = $0.timers.removeValue(forKey: token) } }
 
   // MARK: Thread

@@ -18,7 +18,7 @@ public struct FileBody: Codable, Sendable {
     content =
       switch file.content {
       case .bytes(let bytes): ContentBody(bytes)
-      // What does not exist yet is Core's alone: this is told as a content that is none.
+      // Slots are internal to Core, so they are sent without content.
       case .slot: ContentBody()
       }
   }

@@ -28,7 +28,7 @@ public struct MemberQuestion: MessageValue {
   /// The member.
   public var member: MemberContext
 
-  /// Makes a value.
+  /// Creates a value.
   public init(_ member: MemberContext) { self.member = member }
 
   /// Reads the value.
@@ -49,7 +49,7 @@ public struct ProbeList: MessageValue {
   /// The probes.
   public var probes: [Probe]
 
-  /// Makes a value.
+  /// Creates a value.
   public init(_ probes: [Probe]) { self.probes = probes }
 
   /// Reads the value.
@@ -81,7 +81,7 @@ public struct AnsweredMember: MessageValue {
   /// What the service manager that is wrapped answered; nil: none is.
   public var wrapped: ServiceReply?
 
-  /// Makes a value.
+  /// Creates a value.
   public init(_ member: MemberContext, _ answers: ProbeAnswers, wrapped: ServiceReply? = nil) {
     self.member = member
     self.answers = answers
@@ -124,7 +124,7 @@ public struct ManifestQuestion: MessageValue {
   /// What the manifest writer that is wrapped answered; nil: none is.
   public var wrapped: ManifestReply?
 
-  /// Makes a value.
+  /// Creates a value.
   public init(_ answered: AnsweredMember, wrapped: ManifestReply? = nil) {
     self.answered = answered
     self.wrapped = wrapped

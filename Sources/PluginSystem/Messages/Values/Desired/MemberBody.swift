@@ -26,7 +26,7 @@ public struct MemberBody: Codable, Sendable {
   public var imageRepository: String?
   /// The image's tag, if the configuration sets it.
   public var imageTag: String?
-  /// Extra arguments of etcd: the cluster's, then the host's; a host's wins over the cluster's of the same name.
+  /// Extra arguments of etcd: the cluster's, then the host's; a host's overrides the cluster's of the same name.
   public var extraArguments: [ArgumentBody]
   /// The keys' algorithm.
   public var keyAlgorithm: KeyAlgorithm

@@ -1,8 +1,7 @@
 public import QuorateContracts
 
 extension ServiceReply: MessageValue {
-  /// The object on the wire. What may be absent is none, false or empty then; what is said of it stands at
-  /// ``ServiceReply``.
+  /// The JSON object. An absent field means none, false or empty. The fields are documented in ``ServiceReply``.
   public struct Body: Codable, Sendable {
     /// Files to be there before the service is (re)started: units, drop-ins, scripts.
     public var files: [FileBody]
@@ -47,8 +46,8 @@ extension ServiceReply: MessageValue {
     public var owner: OwnerBody?
     /// The container images that every member needs besides those in its manifest.
     public var images: [String]?
-    /// What the host must have so that its member runs, met or not. With `quorate apply --install`, Quorate brings what is
-    /// missing; absent: nothing can be brought, and `findings` say what is missing.
+    /// The host's prerequisites for running its member, met or not. `quorate apply --install` installs what is missing;
+    /// absent: nothing can be installed, and `findings` say what is missing.
     public var needs: [NeedBody]?
     /// Where the member's container runtime listens; absent: there is none, or it is not known.
     public var runtimeEndpoint: String?

@@ -16,7 +16,7 @@ public struct RunQuestion: MessageValue {
     public var errorLimit: Int
     /// The whole call's limit in seconds; absent: none.
     public var timeoutSeconds: Double?
-    /// Whether the transport's setting for getting root's rights applies.
+    /// Whether to run it as root, as the transport's settings say.
     public var elevated: Bool
   }
 
@@ -36,7 +36,7 @@ public struct RunQuestion: MessageValue {
   public enum Part: Sendable {
     /// Bytes that are not secret.
     case bytes([UInt8])
-    /// Bytes that are one.
+    /// Secret bytes.
     case secret(SecretBytes)
     /// What can be read from a descriptor.
     case descriptor(OwnedDescriptor)
@@ -54,10 +54,10 @@ public struct RunQuestion: MessageValue {
   public var errorLimit: Int
   /// The whole call's limit in seconds; nil: none.
   public var timeoutSeconds: Double?
-  /// Whether the transport's setting for getting root's rights applies.
+  /// Whether to run it as root, as the transport's settings say.
   public var elevated: Bool
 
-  /// Makes a value.
+  /// Creates a value.
   public init(
     _ connection: ConnectionHandle, command: String, input: [Part], output: OwnedDescriptor, errorLimit: Int,
     timeoutSeconds: Double?, elevated: Bool
@@ -126,7 +126,7 @@ public struct RunAnswer: MessageValue {
   /// The beginning of its standard error.
   public var errorOutput: [UInt8]
 
-  /// Makes a value.
+  /// Creates a value.
   public init(_ status: ExitStatus, errorOutput: [UInt8]) {
     self.status = status
     self.errorOutput = errorOutput

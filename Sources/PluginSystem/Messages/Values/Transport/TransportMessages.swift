@@ -83,7 +83,7 @@ public struct ConnectionQuestion: MessageValue {
   /// The connection.
   public var connection: ConnectionHandle
 
-  /// Makes a value.
+  /// Creates a value.
   public init(_ connection: ConnectionHandle) { self.connection = connection }
 
   /// Reads the value.
@@ -114,7 +114,7 @@ public struct StreamQuestion: MessageValue {
   /// The port.
   public var port: UInt16
 
-  /// Makes a value.
+  /// Creates a value.
   public init(_ connection: ConnectionHandle, host: String, port: UInt16) {
     self.connection = connection
     self.host = host
@@ -141,7 +141,7 @@ public struct StreamAnswer: MessageValue {
   /// A connected stream socket.
   public var stream: OwnedDescriptor
 
-  /// Makes a value.
+  /// Creates a value.
   public init(_ stream: OwnedDescriptor) { self.stream = stream }
 
   /// Reads the value.
