@@ -79,6 +79,7 @@ import Testing
     let suite = CertIssuerConformance(
       desk.issuer, toolkit: toolkit, now: Self.now, existing: AuthorityMaterial(certificate: desk.authority.certificate)
     ) { pending in
+      #expect(!pending.isEmpty)
       for request in pending {
         try await desk.sign(request, as: request.id.split(separator: "/").joined(separator: "-"))
       }
@@ -96,6 +97,7 @@ import Testing
       toolkit: OpenSSLToolkit(clock: { now }), now: now,
       existing: AuthorityMaterial(certificate: desk.authority.certificate)
     ) { pending in
+      #expect(!pending.isEmpty)
       for request in pending {
         try await desk.sign(request, as: request.id.split(separator: "/").joined(separator: "-"))
       }

@@ -24,7 +24,7 @@ struct SnapshotTests {
     last.continuation.finish()
     close(file)
     #expect(snapshot.bytes > 8 << 20)
-    for await progress in last.stream { #expect(progress == [snapshot.bytes, 0]) }
+    #expect(await last.stream.first { _ in true } == [snapshot.bytes, 0])
     let bytes = try TestAuthority.bytes(path)
     #expect(bytes.count == Int(snapshot.bytes))
     #expect(bytes.suffix(32).map { String(format: "%02x", $0) }.joined() == snapshot.sha256)

@@ -133,14 +133,14 @@ import Testing
         service.issuer(["timeout": .integer(1)]), try service.authority, try await requests(3)))
     service.goOn()
     #expect(late.count == 3 && late.allSatisfy(\.retryable))
-    #expect(late.allSatisfy { $0.why.hasSuffix("it did not answer within 1 s") }, "\(late)")
+    #expect(!late.isEmpty && late.allSatisfy { $0.why.hasSuffix("it did not answer within 1 s") }, "\(late)")
     #expect(try service.signatures == 0)
     let port = Int(LoopbackPorts.free()[0])
     let nobody = refusals(
       try await answers(
         service.issuer(["url": .string("https://127.0.0.1:\(port)")]), try service.authority, try await requests(2)))
     #expect(nobody.count == 2 && nobody.allSatisfy(\.retryable))
-    #expect(nobody.allSatisfy { $0.why.contains("it cannot be reached: ") }, "\(nobody)")
+    #expect(!nobody.isEmpty && nobody.allSatisfy { $0.why.contains("it cannot be reached: ") }, "\(nobody)")
   }
 
   @Test func `A server that is busy when asked for its CA is asked again`() async throws {

@@ -18,6 +18,7 @@ import Testing
     let manifest = try #require(outcome.manifest)
     #expect(manifest.file == .library("libquorate-\(descriptor.id).so"))
     let told = manifest.descriptor(as: .certIssuer)
+    #expect(told.settings.keys.count == descriptor.settings.keys.count)
     for (own, other) in zip(descriptor.settings.keys, told.settings.keys) { #expect(own == other) }
     #expect(told == descriptor)
   }

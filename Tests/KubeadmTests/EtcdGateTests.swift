@@ -48,7 +48,9 @@ import Testing
   }
 
   @Test func `A setting under its old and its new name is refused beforehand`() {
-    for row in EtcdFlagTable.flags where row.name.hasPrefix("experimental-") && row.isKnown(to: etcd) {
+    let rows = EtcdFlagTable.flags.filter { $0.name.hasPrefix("experimental-") && $0.isKnown(to: etcd) }
+    #expect(!rows.isEmpty)
+    for row in rows {
       let old = EtcdArgument(name: row.name, value: "true")
       let isGate = EtcdGates.since[old.setting] != nil
       #expect(isGate || EtcdFlagTable.knows(old.setting, etcd), "\(row.name)")

@@ -31,7 +31,8 @@ import Testing
   @Test func `The probe contains kubeadmcfg.yaml for both states as data, and no token`() throws {
     let member = try #require(MemberFixture.member())
     guard case .command(_, let command)? = KubeadmRun.probe(for: member) else { throw CancellationError() }
-    #expect(command.arguments.allSatisfy { !$0.contains("\n") && !$0.contains("prod-7f3a1c") })
+    #expect(
+      !command.arguments.isEmpty && command.arguments.allSatisfy { !$0.contains("\n") && !$0.contains("prod-7f3a1c") })
     #expect(command.arguments[2].contains("unshare --mount") && !command.arguments[4].contains("infra0"))
     for state in ["new", "existing"] {
       #expect(command.arguments.filter { $0 == "      initial-cluster-state: \(state)" }.count == 1)

@@ -28,11 +28,11 @@ enum RealKubeadm {
   @Test func `It writes the same as static-pod, byte for byte, and leaves the host as it was`() async throws {
     let folders = ["/etc/kubernetes", "/var/lib/etcd", "/srv/etcd data", "/srv/quorate"]
     let before = folders.map { access($0, F_OK) }
-    var version: Version?
-    for (name, fixture) in MemberFixture.all() {
-      let answers = try await ProbeAnswers([HostKubeadm.probe.key: answer(HostKubeadm.probe)])
-      version = HostKubeadm.version(in: answers)
-      guard fixture.kubernetesVersion == version else { continue }
+    let answers = try await ProbeAnswers([HostKubeadm.probe.key: answer(HostKubeadm.probe)])
+    let version = try #require(HostKubeadm.version(in: answers))
+    // The fixtures cover only a few versions.
+    let plain = (name: "a member of \(version)", member: try #require(MemberFixture.member(kubernetes: version)))
+    for (name, fixture) in [plain] + MemberFixture.all() where fixture.kubernetesVersion == version {
       var all = answers
       all.byKey[KubeadmRun.id] = try await answer(try #require(KubeadmRun.probe(for: fixture)))
       // kubeadm does not advertise a loopback address.
@@ -52,7 +52,6 @@ enum RealKubeadm {
         #expect(theirs.manifest.count == 1)
       }
     }
-    #expect(version != nil)
     #expect(folders.map { access($0, F_OK) } == before)
     let mounts = await LocalProgram.run(["grep", "-c", "^quorate ", "/proc/mounts"])
     #expect(mounts.text == "0\n")

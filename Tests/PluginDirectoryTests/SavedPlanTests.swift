@@ -37,7 +37,7 @@ import Testing
     outside.refuse(["acme", "openssl"], becauseOf: catalog.folders)
     #expect(outside.registrations.isEmpty)
     #expect(outside.refused.map(\.id) == ["acme", "openssl"])
-    #expect(outside.refused.allSatisfy { $0.why.hasSuffix("there is no folder `\(gone)`") })
+    #expect(!outside.refused.isEmpty && outside.refused.allSatisfy { $0.why.hasSuffix("there is no folder `\(gone)`") })
   }
 
   @Test func `If no folder has changed, nothing is refused`() throws {

@@ -41,7 +41,7 @@ import Testing
       try ReleaseCatalog.files(kubernetes: Version(1, 37), etcd: Version(3, 7), machine: machine).map(\.place)
     }
     #expect(try places("aarch64") == places("arm64"))
-    #expect(try places("aarch64").allSatisfy { $0.contains("arm64") })
+    #expect(try places("aarch64").count { $0.contains("arm64") } == 4)
     #expect(try places("x86_64") == places("amd64"))
   }
 

@@ -62,6 +62,7 @@ import Testing
     _ = try await store.get(GetRequest(name: "a%2Fb", output: .collected(limit: 9)))
     _ = try await store.list()
     #expect(server.requests.count >= 7)
+    #expect(!server.requests.isEmpty)
     for request in server.requests {
       let fault = SignatureCheck.fault(in: request, secret: Self.secret, region: "eu-central-1")
       #expect(fault == nil, "\(request.method) \(request.path)?\(request.query): \(fault ?? "")")
@@ -293,7 +294,7 @@ import Testing
     let store = try store(server)
     #expect(try await store.lock(of: "kept.db") == "it is locked until 2099-01-01T00:00:00Z")
     #expect(try await store.lock(of: "free.db") == nil)
-    #expect(server.requests.allSatisfy { $0.method == "HEAD" })
+    #expect(!server.requests.isEmpty && server.requests.allSatisfy { $0.method == "HEAD" })
   }
 
   /// rclone answers with 200 where others answer with 206.
@@ -316,7 +317,9 @@ import Testing
     let request = GetRequest(name: "a", output: .descriptor(handle.fileDescriptor))
     #expect(try await store(server).get(request).bytes == 1000)
     #expect(try String(contentsOf: file, encoding: .utf8) == text)
-    #expect(server.requests.dropFirst(2).allSatisfy { $0.fields["if-match"] == "\"tag\"" })
+    #expect(
+      !server.requests.dropFirst(2).isEmpty
+        && server.requests.dropFirst(2).allSatisfy { $0.fields["if-match"] == "\"tag\"" })
   }
 
   @Test func `Other programs' keys, paths and folders are not listed, and all pages are read`() async throws {

@@ -129,9 +129,8 @@ import Testing
     #expect(await secrets.requests.isEmpty)
   }
 
-  @Test(arguments: ["otherbash", "otherfish"])
+  @Test(arguments: ["otherbash"] + (TestHost.has("/usr/bin/fish") ? ["otherfish"] : []))
   func `A start-up file that starts another shell is named as the cause, not sudo`(_ user: String) async throws {
-    guard user == "otherbash" || TestHost.has("/usr/bin/fish") else { return }
     let failure = error(try await run(user, TestSecrets()))
     #expect(failure?.code == .commandNotStarted, "\(failure?.why ?? "")")
     #expect(failure?.why.contains("starts another shell") == true, "\(failure?.why ?? "")")

@@ -46,7 +46,7 @@ import Testing
     #expect(reply.findings == [])
     #expect(reply.needsActivation && reply.needsStart && !reply.needsRestart && reply.makesMemberOwner)
     #expect(reply.memberOwner == Self.etcd && reply.owner == .root)
-    #expect(reply.files.allSatisfy { $0.owner == .root && $0.mode & 0o022 == 0 })
+    #expect(!reply.files.isEmpty && reply.files.allSatisfy { $0.owner == .root && $0.mode & 0o022 == 0 })
     #expect(
       reply.activation.map(\.summary) == [
         "create the user etcd", "create etcd's data folder", "reload systemd's units",

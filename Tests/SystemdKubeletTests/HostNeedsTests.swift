@@ -49,7 +49,7 @@ import Testing
   @Test func `A host that has everything lacks nothing`() async throws {
     let needs = try await reply().needs
     #expect(names(needs) == ["kubelet", "containerd", "runc"] + Self.images + ["no swap"])
-    #expect(needs.allSatisfy { $0.isMet })
+    #expect(!needs.isEmpty && needs.allSatisfy { $0.isMet })
     #expect(needs.first?.version == Version(1, 20, 2) && needs.first?.seen == Version(1, 20, 2))
   }
 
@@ -57,7 +57,7 @@ import Testing
     #expect(try await missing([:], bare) == ["kubelet", "containerd", "runc"] + Self.images + ["no swap"])
     let findings = try await reply([:], bare).findings
     #expect(findings.map(\.code) == ["host.no-kubelet", "host.no-runtime", "host.swap"])
-    #expect(findings.allSatisfy { $0.fix.hasPrefix("run quorate apply --install, or ") })
+    #expect(!findings.isEmpty && findings.allSatisfy { $0.fix.hasPrefix("run quorate apply --install, or ") })
   }
 
   @Test func `A host that may have swap does not need it off`() async throws {
@@ -91,7 +91,7 @@ import Testing
       $0.image = "/run/crio/crio.sock has it\n"
     }
     #expect(names(crio.needs) == ["kubelet", Self.images[0], "registry.k8s.io/pause:3.10.1", "no swap"])
-    #expect(crio.needs.allSatisfy { $0.isMet })
+    #expect(!crio.needs.isEmpty && crio.needs.allSatisfy { $0.isMet })
     let endpoint: [String: SettingsValue] = ["runtimeEndpoint": .string("unix:///run/k3s/containerd/containerd.sock")]
     #expect(try await missing(endpoint, bare) == ["kubelet", "no swap"])
     #expect(try await !missing(["kubelet": .string("/opt/bin/kubelet")], bare).contains("kubelet"))

@@ -113,7 +113,7 @@ import Testing
         staticPodPath: /etc/kubernetes/manifests
 
         """))
-    #expect(reply.files.allSatisfy { $0.mode == 0o644 })
+    #expect(!reply.files.isEmpty && reply.files.allSatisfy { $0.mode == 0o644 })
   }
 
   @Test func `Since 1.27, the runtime is in the file`() async throws {
