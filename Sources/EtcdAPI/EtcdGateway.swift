@@ -81,7 +81,7 @@ public enum EtcdGateway {
       guard try fields.has("health") else { throw MalformedMessage("", "has no field `health`") }
       if try fields.truth(0, "health") { return .healthy }
       let reason = try fields.text(0, "reason")
-      return .unhealthy(reason.isEmpty ? "etcd reports that it is not healthy" : "etcd says: \(reason)")
+      return .unhealthy(reason.isEmpty ? "its health check fails" : "etcd says: \(reason)")
     }.read(json: body)
   }
 

@@ -63,9 +63,15 @@ extension ClusterObservation {
   }
 
   private func hashes(of clients: [String: any EtcdAccess], at revision: Int64) async -> [String: HashAnswer] {
-    guard isSlowToHash else { return await Self.answers(of: clients) { await HashAnswer($0, revision: revision) } }
+    guard isSlowToHash else {
+      return await Self.answers(of: clients) { await HashAnswer($0, revision: revision, mayBeNewest: true) }
+    }
     var answers: [String: HashAnswer] = [:]
-    for (host, client) in clients { answers[host] = await HashAnswer(client, revision: revision) }
+    for (host, client) in clients {
+      // Asking first spares a busy member a second hash.
+      let newest = try? await client.status().revision
+      answers[host] = await HashAnswer(client, revision: revision, mayBeNewest: (newest ?? revision) == revision)
+    }
     return answers
   }
 
@@ -76,8 +82,14 @@ extension ClusterObservation {
     case compacted
     case none
 
-    init(_ client: any EtcdAccess, revision: Int64) async {
-      do { self = .hash(try await client.hashKV(revision: revision)) } catch {
+    /// If the newest revision was compacted, etcd answers its number with the hash that it stored then, however long
+    /// ago (``Compactions``). Asked without a number, it always reads its data.
+    init(_ client: any EtcdAccess, revision: Int64, mayBeNewest: Bool) async {
+      do {
+        let hash = try await client.hashKV(revision: mayBeNewest ? 0 : revision)
+        let isWanted = !mayBeNewest || revision == 0 || hash.revision == revision
+        self = .hash(isWanted ? hash : try await client.hashKV(revision: revision))
+      } catch {
         self = error.refusal?.message.contains("has been compacted") == true ? .compacted : .none
       }
     }

@@ -1,5 +1,6 @@
-import QuorateCore
 import Testing
+
+@testable import QuorateCore
 
 @Suite struct ClusterHealthTests {
   private func codes(_ observation: ClusterObservation) -> [String] { ClusterHealth(observation).findings.map(\.code) }
@@ -165,7 +166,37 @@ import Testing
     #expect(HashComparison(observation) == .different(revision: 10, hashes: ["infra0": 5, "infra1": 6, "infra2": 5]))
     let finding = ClusterHealth(observation).findings.first
     #expect(finding?.what == "the members' hashes differ at revision 10")
-    #expect(finding?.why == "infra0 5, infra1 6, infra2 5")
+    #expect(finding?.why == "infra1 differs from the majority: infra0 5, infra1 6, infra2 5")
+    #expect(finding?.fix.hasPrefix("quorate member rebuild infra1 ") == true)
+  }
+
+  @Test func `A member without a hash does not hide that the others differ, and neither of them is blamed`() {
+    let observation = cluster([5, 6, nil])
+    #expect(HashComparison(observation) == .different(revision: 10, hashes: ["infra0": 5, "infra1": 6]))
+    #expect(observation.hashesDiffer?.fix.hasPrefix("no majority shows which data is right") == true)
+    #expect(cluster([5, 5, 6, nil, nil]).oddMembers.isEmpty)
+  }
+
+  @Test func `A member that refuses to start beside members that differ is not told to copy them`() {
+    let observation = ObservedClusters(states: [.unreachable, .healthy, .healthy], hashes: [nil, 6, 5]).observation
+    let trouble = MemberTrouble(failure: "etcd ended", reason: "found data inconsistency with peers")
+    let own = ClusterHealth(observation, trouble: ["infra0": trouble]).findings.first { $0.host == "infra0" }
+    #expect(own?.fix.hasPrefix("its data may be the right one") == true)
+  }
+
+  @Test func `A member that differs from the majority is the last to be asked for a snapshot`() {
+    let observation = cluster([5, 6, 5])
+    #expect(ClusterHealth(observation).snapshotSources(observation) == ["infra2", "infra0", "infra1"])
+  }
+
+  @Test func `A member that differs from the majority does not take over from the leader`() async throws {
+    try await TemporaryFolder.with { folder in
+      let trial = try TrialRun(in: folder)
+      _ = try await trial.execution.changeEtcd(
+        .moveLeader(to: nil), of: "infra0", .update, knowing: cluster([5, 6, 5]))
+      await trial.execution.moveLeader(awayFrom: "infra0", .update, sparing: [], cluster([5, 6, 5]))
+      #expect(trial.member.asked == [ObservedClusters.id(3), ObservedClusters.id(3)])
+    }
   }
 
   @Test func `Hashes cannot be compared if revision, compact revision or version differ`() {

@@ -45,7 +45,7 @@ import Testing
     }
     #expect(
       health(.http(status: 0, body: [])) == .unreachable("nothing answers on 127.0.0.1:2381, etcd's metrics listener"))
-    #expect(health(http(#"{"health":"false"}"#, status: 503)) == .unhealthy("etcd reports that it is not healthy"))
+    #expect(health(http(#"{"health":"false"}"#, status: 503)) == .unhealthy("its health check fails"))
     #expect(
       health(http("hello")) == .unhealthy("what answers on 127.0.0.1:2381 is not etcd's health page (HTTP status 200)"))
     #expect(

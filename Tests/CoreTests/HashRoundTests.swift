@@ -28,10 +28,12 @@ import Testing
     let compacted: Int64
     /// Whether it hashes the very revision that was compacted, as newer versions do.
     let hashesCompacted: Bool
+    /// The hash of its data now. For the compacted revision, one that hashes that answers with 7, which it has stored.
+    let hash: UInt32
     let asked = Mutex<[Int64]>([])
 
-    init(_ id: UInt64, revision: Int64, compacted: Int64 = -1, hashesCompacted: Bool = false) {
-      self.hashesCompacted = hashesCompacted
+    init(_ id: UInt64, revision: Int64, compacted: Int64 = -1, hashesCompacted: Bool = false, hash: UInt32 = 7) {
+      (self.hashesCompacted, self.hash) = (hashesCompacted, hash)
       (self.id, self.revision, self.compacted) = (ObservedClusters.id(id), revision, compacted)
     }
 
@@ -51,7 +53,8 @@ import Testing
           .refused, member: "m", call: "hashkv", why: message, refusal: EtcdRefusal(code: 11, message: message))
       }
       return EtcdHash(
-        memberID: id, hash: 7, revision: revision == 0 ? self.revision : revision, compactRevision: compacted)
+        memberID: id, hash: revision == compacted ? 7 : hash, revision: revision == 0 ? self.revision : revision,
+        compactRevision: compacted)
     }
 
     func memberList(linearizable: Bool) async throws(EtcdError) -> EtcdMemberList { throw none }
@@ -109,7 +112,27 @@ import Testing
       "infra0": Hashed(1, revision: 20, compacted: 20), "infra1": Hashed(2, revision: 20, compacted: 20),
     ]
     #expect(HashComparison(await observation.hashed(by: members)) == .equal(hash: 7, revision: 20))
-    #expect(members["infra0"]?.asked.withLock { $0 } == [20, 0])
+    #expect(members["infra0"]?.asked.withLock { $0 } == [0])
+  }
+
+  @Test(arguments: [1 << 20, 250 << 20] as [Int64])
+  func `Fresh hashes are not those that were stored when the newest revision was compacted`(size: Int64) async {
+    var observation = observation
+    observation.members[0].status?.databaseSizeInUse = size
+    let members = [
+      "infra0": Hashed(1, revision: 20, compacted: 20, hashesCompacted: true),
+      "infra1": Hashed(2, revision: 20, compacted: 20, hashesCompacted: true, hash: 8),
+    ]
+    let comparison = HashComparison(await observation.hashed(by: members))
+    #expect(comparison == .different(revision: 20, hashes: ["infra0": 7, "infra1": 8]))
+  }
+
+  @Test func `A large member that is ahead of the others is hashed only once`() async {
+    var observation = observation
+    observation.members[0].status?.databaseSizeInUse = 250 << 20
+    let members = ["infra0": Hashed(1, revision: 20), "infra1": Hashed(2, revision: 18)]
+    _ = await observation.hashed(by: members)
+    #expect(members["infra0"]?.asked.withLock { $0 } == [18])
   }
 
   @Test func `If a member had to compute a hash that it should have stored, no other member is asked`() async {

@@ -114,12 +114,80 @@ import Testing
     var leader = EtcdMemberStatus(
       memberID: id, clusterID: id, leaderID: id, version: "3.5.16", raftIndex: 2_000_000, raftAppliedIndex: 2_000_000)
     leader.databaseSize = 250 << 20
+    let following = "etcd_server_has_leader 1\n"
     func lag(applied: String) -> String? {
-      vitals(metrics: "etcd_server_proposals_applied_total \(applied)\n").lag(behind: leader)?.what
+      vitals(metrics: following + "etcd_server_proposals_applied_total \(applied)\n").lag(behind: leader)?.what
     }
     #expect(lag(applied: "1.9995e+06") == "the member is 500 entries behind the leader")
     #expect(lag(applied: "2e+06") == nil && lag(applied: "0") == nil)
-    #expect(vitals(received: "\(12 << 20)\n").lag(behind: leader)?.what.contains("12 of 250 MiB") == true)
+    #expect(
+      vitals(received: "\(12 << 20)\n", metrics: following).lag(behind: leader)?.what.contains("12 of 250 MiB") == true)
+  }
+
+  @Test func `A member without a leader is not said to be catching up`() throws {
+    let leader = try #require(ObservedClusters(states: [.healthy]).observation.members[0].status)
+    let metrics = "etcd_server_has_leader 0\netcd_server_proposals_applied_total 94\n"
+    #expect(vitals(metrics: metrics).lag(behind: leader) == nil)
+  }
+
+  @Test func `A member with the data of another one is named before it is started`() {
+    let other = HostSpec(name: "b", address: .loopbackV4)
+    func findings(owner: Int) -> [String] {
+      var spec = spec
+      spec.hosts.append(other)
+      var observed: [String: ObservedHost] = [:]
+      for (host, id) in zip(spec.hosts, [1, 2] as [UInt64]) {
+        let record = MemberRecord(
+          cluster: "prod", member: host.name, token: "t", clusterID: "9", memberID: "\(ObservedClusters.id(id))")
+        var answers = ProbeAnswers([host.layout.memberRecord: .file(ObservedFile(kind: .regular, content: record.json))]
+        )
+        answers.holdData(host.layout)
+        observed[host.name] = ObservedHost(name: host.name, answers: answers)
+      }
+      // A record of type 1 whose data has the member's id and the cluster's.
+      let said = "owner 8 1 16 0 26 4 8 \(owner) 16 9\n"
+      observed["a"]?.answers.byKey[Preflight.ownerID] = .command(status: 0, output: Array(said.utf8))
+      return ClusterRun.SurveyResult(observed: observed, failures: []).lostData(spec).map(\.what)
+    }
+    #expect(findings(owner: 2) == ["/var/lib/etcd holds the data of b, not of a"])
+    // Its own; and that of a learner, which has no record yet.
+    #expect(findings(owner: 1).isEmpty && findings(owner: 3).isEmpty)
+  }
+
+  @Test func `If most members have lost their data, a pause does not hide that a restore is needed`() {
+    var (paused, lost) = (MemberTrouble(), MemberTrouble())
+    paused.cause = .paused("infra0", since: Instant(secondsSinceEpoch: 0), .error)
+    lost.isDataLost = seen(on: "/").hasLostData(host)
+    let observation = ObservedClusters(states: [.unreachable, .unreachable, .unreachable]).observation
+    let health = ClusterHealth(observation, trouble: ["infra0": paused, "infra1": lost, "infra2": lost])
+    #expect(health.findings.first?.fix.contains("quorate restore --from-member") == true)
+    #expect(!seen(on: "/", recorded: "/var/lib/etcd").hasLostData(host))
+  }
+
+  @Test func `A member that was only stopped has no cause to fix`() {
+    var stopped = MemberTrouble(failure: "nothing runs it: its supervisor has ended")
+    stopped.isStopped = true
+    let observation = ObservedClusters(states: [.healthy, .healthy, .unreachable]).observation
+    #expect(ClusterHealth(observation, trouble: ["infra2": stopped]).findings.map(\.fix) == ["quorate apply starts it"])
+  }
+
+  @Test func `A member that has lost its data gets one error`() async throws {
+    try await TemporaryFolder.with { folder in
+      var settings = try TrialRun(in: folder).execution.settings
+      (settings.spec, settings.plugins.serviceManager) = (spec, Manager())
+      let survey = ClusterRun.SurveyResult(observed: ["a": seen(on: "/")], failures: [])
+      let health = await ClusterRun(settings).health(in: survey).health
+      #expect(survey.findings(health, after: [], spec).filter { $0.host == "a" }.map(\.code) == ["member.data-lost"])
+    }
+  }
+
+  @Test func `The error of a member behind a closed peer port names the port`() {
+    var blocked = MemberTrouble()
+    blocked.cause = Finding(
+      .error, code: "host.peer-port", host: "infra0", what: "infra0 cannot reach infra2 on 2380", fix: "open it")
+    let observation = ObservedClusters(states: [.healthy, .healthy, .unhealthy]).observation
+    let own = ClusterHealth(observation, trouble: ["infra0": blocked]).findings.first { $0.host == "infra2" }
+    #expect(own?.why == "infra0 cannot reach infra2 on 2380" && own?.fix == "open it")
   }
 
   @Test func `A member that was not asked is unknown, and does not count against the quorum`() {

@@ -48,6 +48,17 @@ import Testing
     #expect(MemberLog.reason(in: [lines.joined(separator: "\n")]) == reason)
   }
 
+  @Test func `A full disk is named, although the next start fails on the log that it left`() {
+    let full =
+      #"{"level":"fatal","msg":"failed to save Raft hard state and entries","error":"no space left on device"}"#
+    let repair = #"{"level":"fatal","msg":"failed to repair WAL","error":"unexpected EOF"}"#
+    func cause(_ lines: String...) -> LoggedCause? {
+      MemberTrouble(reason: MemberLog.reason(in: [lines.joined(separator: "\n")])).logged
+    }
+    #expect(cause(full, Self.start, repair) == .fullDisk)
+    #expect(cause(full, Self.ready, repair) == nil && cause(full, Self.damaged) == .damagedData)
+  }
+
   @Test func `What ended a member before it served again is in the past`() {
     #expect(MemberLog.reason(in: [[Self.damaged, Self.start, Self.ready].joined(separator: "\n")]) == nil)
     #expect(MemberLog.reason(in: [[Self.damaged, Self.start].joined(separator: "\n")]) != nil)

@@ -68,6 +68,33 @@ import Testing
     membership.findings.filter { $0.severity == .error }.map(\.code)
   }
 
+  /// Who joins, and the errors about what they would copy.
+  ///
+  /// - Parameter hashes: Those of the members that serve. The others of a, b and c have lost their data.
+  private func joining(_ hashes: [String: UInt32], rebuilding: String? = nil) throws -> [String] {
+    var observation = try facts(["a", "b", "c"], serving: hashes.keys.sorted()).observation
+    observation.members.removeLast(2)
+    for (index, member) in observation.members.enumerated() {
+      guard let hash = hashes[member.host], let id = member.memberID else { continue }
+      observation.members[index].hash = EtcdHash(memberID: id, hash: hash, revision: 9, compactRevision: -1)
+    }
+    let membership = membership(
+      ["a", "b", "c"], ClusterFacts(observation), withData: Array(hashes.keys),
+      rebuilding: rebuilding.map { RebuildRequest(host: $0, evenIfHealthy: true) })
+    return membership.joining.map(\.host) + errors(membership) + membership.unprovenSources(in: observation).map(\.code)
+  }
+
+  @Test func `No member joins while the members that it could copy differ`() throws {
+    #expect(try joining(["b": 1, "c": 1]) == ["a"])
+    #expect(try joining(["b": 1, "c": 2]) == ["a", "etcd.hashes-differ"])
+    #expect(try joining(["a": 1, "b": 2, "c": 1], rebuilding: "a") == ["a", "etcd.hashes-differ"])
+  }
+
+  @Test func `A member that differs is rebuilt before any other joins`() throws {
+    #expect(try joining(["a": 1, "b": 2, "c": 1], rebuilding: "b") == ["b"])
+    #expect(try joining(["b": 1, "c": 2], rebuilding: "c") == ["c", "a"])
+  }
+
   /// What is known about a cluster of these hosts if no record says that its founding was completed.
   ///
   /// - Parameters:

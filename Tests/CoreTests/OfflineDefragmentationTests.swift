@@ -39,6 +39,14 @@ import Testing
     #expect(!isOffline(plan(input(), offline: false)))
   }
 
+  @Test func `What a power cut leaves of a defragmentation is removed by the next one, and by apply`() {
+    var input = input()
+    input.hosts[1].observed.answers.byKey["/var/lib/etcd/"] = .folder(["member", "quorate-defrag"])
+    let removal = Step.discardStaged(folder: "/var/lib/etcd/quorate-defrag")
+    #expect(plan(input, offline: false).stages.last?.hosts.first?.steps.first == removal)
+    #expect(Planner(input).bootstrap().stages.first?.hosts.first?.steps == [removal])
+  }
+
   @Test func `A member keeps running if stopping it would not help its clients`() {
     #expect(!isOffline(plan(input(alarm: true))))
     var needed = input()

@@ -45,6 +45,12 @@ import Testing
     #expect(Planner(input()).plan(.pauseMember("b")).stages.first?.hosts.first?.steps.map(\.summary) == pausing)
   }
 
+  @Test func `A member that hangs on its disk is not waited for, and the disk is named`() {
+    let stall = Finding(.error, code: "member.disk-stalled", host: "b", what: "its disk does not complete writes")
+    let plan = PauseMember(host: "b", stall: stall).plan(for: input())
+    #expect(errors(plan) == ["member.disk-stalled"] && plan.stages.isEmpty)
+  }
+
   @Test func `Before there is a cluster, every operation that needs one says so, not that no member answers`() {
     let requests = [
       PlanRequest.pauseMember("a"), .moveLeader(to: nil), .defragment([], compacting: false), .disarm,

@@ -15,6 +15,17 @@ import Testing
     return await LocalProgram.run(["bash", "-c", text, "host", state, journal] + command.arguments).text
   }
 
+  @Test func `The last lines of a long journal are read, not the first`() async throws {
+    let reply = try await SystemdEtcd().service(for: try #require(MemberFixture.member()), answers: ProbeAnswers())
+    let command = try #require(reply.diagnosis?.logs.first)
+    // As in systemd 252.
+    let text =
+      #"journalctl() { case "$*" in *"-n 1000"*--since*) seq 1000 ;; *) seq 3000 ;; esac; }; "#
+      + #"export -f journalctl; shift; exec bash "$@""#
+    let lines = await LocalProgram.run(["bash", "-c", text, "host"] + command.arguments).text.split(separator: "\n")
+    #expect(lines.count == 1000 && lines.last == "3000")
+  }
+
   private let waiting = "ActiveState=activating\nSubState=auto-restart\nExecMainStatus=2"
   private let end = "quorate-etcd.service: Main process exited, code=exited, status=2/INVALIDARGUMENT\n"
 

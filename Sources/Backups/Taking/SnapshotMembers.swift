@@ -43,6 +43,10 @@ extension SnapshotMembers {
       hosts: names.compactMap { name in spec.hosts.first { $0.name == name } },
       clockOffsets: survey.observed.values.compactMap(\.clockOffsetSeconds)
     ) { (host, descriptor) async throws(RunFailure) in try await run.takeSnapshot(of: host, to: descriptor) }
+    if var differing = observation.hashesDiffer {
+      differing.severity = .warning
+      report(.finding(differing))
+    }
     guard hosts.isEmpty else { return }
     report(.failures(survey.failures, now: "no snapshot was taken"))
     if let denied = observation.denied {

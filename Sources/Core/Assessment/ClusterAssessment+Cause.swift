@@ -30,17 +30,19 @@ extension ClusterAssessment {
       failure: failure.isEmpty ? nil : failure, reason: MemberLog.reason(in: Array(texts.suffix(logs.count))))
   }
 
-  /// The causes that waiting does not change, by host: a missing mount, a pause, a closed peer port.
+  /// The causes that waiting does not change, by host: a missing mount, lost data, a pause, a closed peer port.
   func standingCauses(
     _ survey: ClusterRun.SurveyResult, _ observation: ClusterObservation, _ services: [String: ServiceReply]
   ) async -> [String: Finding] {
     var causes: [String: Finding] = [:]
     var running: Set<String> = []
+    let lost = survey.lostData(settings.spec)
     for host in settings.spec.hosts where observation[host.name]?.health.isHealthy == false {
       guard let seen = survey.observed[host.name] else { continue }
       let paused = services[host.name].flatMap { seen.pausedSince(host, $0) }
       causes[host.name] =
         DataMount(host: host, seen: seen).finding(serves: false) ?? paused.map { .paused(host.name, since: $0, .error) }
+        ?? lost.first { $0.host == host.name }
       if seen.listens(on: host.peerEndpoint) { running.insert(host.name) }
     }
     for closed in await PeerPorts(assessment: self).closed(around: running) {
@@ -61,10 +63,7 @@ extension ClusterAssessment {
     let probes = Dictionary(running.map { ($0.name, MemberVitals.probes(for: $0)) }) { first, _ in first }
     for case (let host, .success(let seen)) in await look(probes) {
       let vitals = MemberVitals(host: host, answers: seen.answers)
-      // A member that is cut off is behind as well, and its log says why.
-      let isCutOff =
-        !vitals.followsLeader && [.otherCluster, .certificate, .removed].contains(trouble[host.name]?.logged)
-      causes[host.name] = vitals.stall ?? (isCutOff ? nil : leader.flatMap(vitals.lag))
+      causes[host.name] = vitals.stall ?? leader.flatMap(vitals.lag)
     }
     return causes
   }

@@ -22,21 +22,32 @@ extension ClusterAssessment {
     await withClients(of: comparableHosts(in: observation)) { await observation.hashed(by: $0, isFresh: isFresh) }
   }
 
-  /// Adds fresh hashes to a survey if they decide whether a member is rebuilt: it serves, and is not known to differ.
-  func hashing(_ survey: ClusterRun.SurveyResult, for request: RebuildRequest?) async -> ClusterRun.SurveyResult {
-    let observation = survey.cluster(settings.spec)
-    guard let request, !request.evenIfHealthy, observation.isSlowToHash,
-      observation[request.host]?.health.isHealthy == true, !ClusterFacts(observation).differs(request.host)
-    else { return survey }
-    var survey = survey
-    for member in await freshHashes(of: observation).members { survey.hashes[member.host] = member.hash }
-    return survey
+  /// Has the voters that serve hash their data before a member copies it, unless they are known to differ.
+  func hashingVoters(of observation: ClusterObservation) async -> ClusterObservation {
+    guard observation.hashesDiffer == nil else { return observation }
+    let facts = ClusterFacts(observation)
+    let serving = facts.voters.filter { facts.serves($0, apartFromAlarms: true) }.compactMap(facts.host(of:))
+    let hashed = await freshHashes(of: ClusterObservation(members: serving))
+    var observation = observation
+    for (index, member) in observation.members.enumerated() {
+      observation.members[index].hash = hashed[member.host]?.hash
+    }
+    return observation
+  }
+
+  /// The voters that can take over from a leader, without those whose data differs from the majority's: new members
+  /// copy the leader.
+  func successors(of leader: EtcdMember, _ facts: ClusterFacts) async -> [EtcdMember] {
+    let others = facts.voters.filter { $0.id != leader.id && facts.serves($0, apartFromAlarms: true) }
+    guard others.count > 1 else { return others }
+    let odd = await aligningHashes(of: facts.observation, isFresh: true).oddMembers
+    return others.filter { member in !odd.contains { $0 == facts.host(of: member)?.host } }
   }
 
   /// The hosts whose members answer; none if their hashes would say nothing, as with different versions (etcd#18274).
   private func comparableHosts(in observation: ClusterObservation) -> [HostSpec] {
     guard observation.hasComparableMembers else { return [] }
-    return settings.spec.hosts.filter { observation[$0.name]?.status != nil }
+    return (settings.spec.hosts + settings.otherHosts).filter { observation[$0.name]?.status != nil }
   }
 
   /// The revision for which all these hosts' members have a hash stored; nil if that is not known.

@@ -52,7 +52,14 @@ extension ClusterAssessment {
       if let error = unasked[member.host], failing.contains(member.host) {
         trouble[member.host, default: MemberTrouble()].lookFailure = error.why
       }
+      if services[member.host]?.findings.contains(where: { $0.subject == .member(.notRunning) }) == true {
+        trouble[member.host]?.isStopped = true
+      }
       guard let cause = causes[member.host] else { continue }
+      if let host = settings.spec.hosts.first(where: { $0.name == member.host }), let seen = survey.observed[host.name]
+      {
+        trouble[host.name, default: MemberTrouble()].isDataLost = seen.hasLostData(host)
+      }
       trouble[member.host, default: MemberTrouble()].cause = cause
       if case .unreachable = member.health { look.observation.members[index].health = .unreachable(cause.what) }
     }

@@ -15,6 +15,7 @@ extension ClusterAssessment {
   /// Findings about the members themselves, when hosts are surveyed without making a plan.
   func memberFindings(_ survey: ClusterRun.SurveyResult) async throws(PluginError) -> [Finding] {
     let identity = identity(survey)
+    let lost = survey.lostData(settings.spec)
     var findings: [Finding] = []
     for host in settings.spec.hosts {
       guard let observed = survey.observed[host.name], StackedMembers([host], survey.observed).isEmpty else { continue }
@@ -27,7 +28,7 @@ extension ClusterAssessment {
       let context = context(of: host, token: identity.token, phase: identity.phase)
       findings += try await settings.plugins.serviceManager.service(for: context, answers: observed.answers).findings
         .besidesRestore(observed.restore(host.layout))
-        .besidesCauses([Preflight.lostData(host, observed)].compactMap(\.self))
+        .besidesCauses(lost)
     }
     return identity.apartFindings(settings.spec)
       + findings.filter { $0.isOfMember && $0.severity != .note } + diskWarnings(survey)

@@ -15,9 +15,13 @@ extension ClusterRun {
     /// The control plane; nil until it was looked at (``ClusterRun/lookingAtControlPlane(_:for:)``).
     package internal(set) var controlPlane: ControlPlane?
 
-    /// The members of a founded cluster that have lost their data.
+    /// The members of a founded cluster that have lost their data, or have another member's.
     public func lostData(_ spec: ClusterSpec) -> [Finding] {
-      spec.hosts.compactMap { host in observed[host.name].flatMap { Preflight.lostData(host, $0) } }
+      let members = cluster(spec)
+      return spec.hosts.compactMap { host in
+        observed[host.name].flatMap { Preflight.lostData(host, $0) }
+          ?? Preflight.otherData(host, among: spec.hosts, observed, members)
+      }
     }
 
     /// The finding that the hosts have no cluster: every host was seen, none has the record of a founded member, and no
@@ -46,8 +50,8 @@ extension ClusterRun {
     /// - Parameter others: What the service manager says of them.
     package func findings(_ health: ClusterHealth, after others: [Finding], _ spec: ClusterSpec) -> [Finding] {
       let lost = lostData(spec)
-      let rest = notFounded(spec).map { others + (lost.contains($0) ? [] : [$0]) } ?? health.findings(after: others)
-      return besidesRestore(lost + rest, spec)
+      let rest = notFounded(spec).map { others + [$0] } ?? health.findings(after: others)
+      return besidesRestore(lost + rest.filter { !lost.contains($0) }, spec)
     }
 
     /// What the members answered, each asked alone.
@@ -133,8 +137,10 @@ extension ClusterAssessment {
       }
     }
     for case .success(let observation) in asked { result.askedFromHere[observation.host] = observation }
+    let members = result.cluster(settings.spec)
+    await readDataOwners(in: &result.observed, silentIn: members)
     if comparingHashes {
-      let aligned = await aligningHashes(of: result.cluster(settings.spec), isFresh: true)
+      let aligned = await aligningHashes(of: members, isFresh: true)
       for member in aligned.members { result.hashes[member.host] = member.hash }
     }
     return result

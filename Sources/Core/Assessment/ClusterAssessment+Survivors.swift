@@ -14,6 +14,21 @@ extension ClusterAssessment {
     }
   }
 
+  /// Asks the hosts whose members do not say who they are whose data they have, and adds their answers.
+  func readDataOwners(in observed: inout [String: ObservedHost], silentIn members: ClusterObservation) async {
+    var probes: [String: [Probe]] = [:]
+    for host in settings.spec.hosts where members[host.name]?.memberID == nil {
+      guard let seen = observed[host.name], seen.record(host.layout)?.memberID != nil, seen.hasData(host.layout)
+      else { continue }
+      probes[host.name] = [
+        .command(id: Preflight.ownerID, RestoreScript.looking("owner", host.layout, timeoutSeconds: 5))
+      ]
+    }
+    for case (let host, .success(let seen)) in await look(probes) {
+      observed[host.name]?.answers.byKey[Preflight.ownerID] = seen.answers.byKey[Preflight.ownerID]
+    }
+  }
+
   /// Reads the end of the write-ahead log on each host. What cannot be read is nil in the answer.
   func logs(on hosts: [HostSpec]) async -> [SurvivorData] {
     let probes = hosts.map { host in

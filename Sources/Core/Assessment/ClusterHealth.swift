@@ -83,14 +83,15 @@ public struct ClusterHealth: Sendable, Codable, Hashable {
     return canBeRebuilt(facts, trouble)
       ? "quorate apply starts members that are down; quorate certs check says whether certificates have expired; if "
         + "too many members have lost their data: quorate restore FILE"
-      : "too many members cannot read their data. Recreate the cluster from a snapshot (quorate restore FILE), or "
-        + "from the data of a member that is left (quorate restore --from-member)"
+      : "too many members have lost their data or cannot read it. Recreate the cluster from a snapshot (quorate "
+        + "restore FILE), or from the data of a member that is left (quorate restore --from-member)"
   }
 
   /// Whether the members whose data can be read are a quorum once they serve.
   private static func canBeRebuilt(_ facts: ClusterFacts, _ trouble: [String: MemberTrouble]) -> Bool {
     let voters = facts.voters.isEmpty ? facts.observation.members.count : facts.voters.count
-    return voters - trouble.values.count(where: \.isDataDamaged) >= ClusterFacts.quorum(of: voters)
+    return voters - trouble.values.count { $0.isDataDamaged || $0.isDataLost == true }
+      >= ClusterFacts.quorum(of: voters)
   }
 
   private static func rank(_ severity: Finding.Severity) -> Int {
@@ -158,13 +159,7 @@ public struct ClusterHealth: Sendable, Codable, Hashable {
           what: "the \(kind) alarm is active" + (places.isEmpty ? "" : " on \(places.joined(separator: " and "))"),
           fix: "quorate alarms says what caused it, and how to clear it"))
     }
-    if case .different(let revision, let hashes) = hashes {
-      let each = hashes.sorted { $0.key < $1.key }.map { "\($0.key) \(String($0.value, radix: 16))" }
-      findings.append(
-        Finding(
-          .error, code: "etcd.hashes-differ", what: "the members' hashes differ at revision \(revision)",
-          why: each.joined(separator: ", ")))
-    }
+    if let differing = facts.observation.hashesDiffer { findings.append(differing) }
     findings += facts.downgradeFindings
     let versions = Set(facts.observation.members.compactMap(\.version))
     if versions.count > 1 {
@@ -198,12 +193,16 @@ public struct ClusterHealth: Sendable, Codable, Hashable {
       case .unhealthy:
         // It runs, so nothing in its log has ended it.
         let known = trouble[member.host].flatMap { $0.logged == nil || $0.isDataDamaged ? nil : $0 }
+        // A closed port is reported for the host that cannot connect, which may well serve.
+        let closed = facts.observation.members.compactMap { trouble[$0.host]?.cause }
+          .first { $0.subject == .host(.peerPort) }
+        let own = known.map { fix(MemberTrouble(reason: $0.reason), of: member.host, isRebuilt: hasQuorum) } ?? ""
         findings.append(
           Finding(
             .error, code: "etcd.member-unhealthy", host: member.host,
             what: "the member reports unhealthy: \(member.complaint ?? "")",
-            why: known?.reason.map { "its log says: \($0)" } ?? "",
-            fix: known.map { fix(MemberTrouble(reason: $0.reason), of: member.host, isRebuilt: hasQuorum) } ?? ""))
+            why: known?.reason.map { "its log says: \($0)" } ?? closed?.what ?? "",
+            fix: own.isEmpty ? closed?.fix ?? "" : own))
       case .unreachable(let why):
         let known = trouble[member.host]
         findings.append(
@@ -228,6 +227,7 @@ public struct ClusterHealth: Sendable, Codable, Hashable {
 
   /// What helps a member that does not come up. One that is only slow needs nothing.
   private func fix(_ trouble: MemberTrouble, of host: String, isRebuilt: Bool) -> String {
+    if trouble.isStopped == true, [nil, .silentPeer].contains(trouble.logged) { return "quorate apply starts it" }
     if let fix = trouble.logged?.fix(then: "run quorate apply") { return fix }
     if trouble.logged == .otherCluster {
       // Members on both sides log this. Only a quorum shows which side has the right data.
@@ -240,7 +240,9 @@ public struct ClusterHealth: Sendable, Codable, Hashable {
 
   /// The way out for a member that cannot read its data: it gets that of the others, once they are a quorum.
   func rebuilding(_ host: String) -> String {
-    (hasQuorum ? "" : "when the other members serve: ")
+    // At its start etcd refuses data that differs from any peer's, even if that peer's is the wrong one.
+    if case .different = hashes { return "its data may be the right one: first find out which of the others is wrong" }
+    return (hasQuorum ? "" : "when the other members serve: ")
       + "quorate member rebuild \(host) gives it the others' data, and keeps its own in another folder"
   }
 

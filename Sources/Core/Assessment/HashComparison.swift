@@ -10,7 +10,7 @@ public enum HashComparison: Sendable, Codable, Hashable {
   /// The hashes say nothing; why, in words.
   case notComparable(String)
 
-  /// Compares the hashes of an observation. Every host must have given one.
+  /// Compares the hashes of an observation. Those that were given can differ, but are equal only if every host gave one.
   public init(_ observation: ClusterObservation) {
     let given = observation.members.compactMap { member in member.hash.map { (member, $0) } }
     guard given.count >= 2, let first = given.first else {
@@ -23,18 +23,18 @@ public enum HashComparison: Sendable, Codable, Hashable {
     if let whole = given.first(where: { $0.1.compactRevision == nil }) {
       let version = whole.0.version.map { "etcd \($0)" } ?? "its etcd"
       self = .notComparable("\(whole.0.host) gave a hash of its database file: \(version) offers no other one this way")
-    } else if !missing.isEmpty {
-      self = .notComparable("\(missing.joined(separator: ", ")) gave none")
     } else if let why = Self.difference(given, by: { $0.0.version }, called: "etcd version") {
       self = .notComparable(why)
     } else if let why = Self.difference(given, by: { $0.1.revision }, called: "revision") {
       self = .notComparable(why)
     } else if let why = Self.difference(given, by: { $0.1.compactRevision }, called: "compact revision") {
       self = .notComparable(why)
-    } else if Set(hashes.values).count == 1 {
-      self = .equal(hash: first.1.hash, revision: first.1.revision)
-    } else {
+    } else if Set(hashes.values).count > 1 {
       self = .different(revision: first.1.revision, hashes: hashes)
+    } else if !missing.isEmpty {
+      self = .notComparable("\(missing.joined(separator: ", ")) gave none")
+    } else {
+      self = .equal(hash: first.1.hash, revision: first.1.revision)
     }
   }
 
@@ -45,5 +45,36 @@ public enum HashComparison: Sendable, Codable, Hashable {
     guard Set(given.map { value($0) }).count > 1 else { return nil }
     let each = given.map { pair in value(pair).map { "\(pair.0.host) \($0)" } ?? pair.0.host }
     return "the members differ in \(name): \(each.joined(separator: ", "))"
+  }
+}
+
+extension ClusterObservation {
+  /// The hosts whose members differ from a majority of all members; empty if there is no such majority.
+  var oddMembers: [String] {
+    guard case .different(_, let hashes) = HashComparison(self),
+      let common = hashes.values.first(where: { hash in hashes.values.count { $0 == hash } * 2 > members.count })
+    else { return [] }
+    return hashes.filter { $0.value != common }.keys.sorted()
+  }
+
+  /// The error that members hold different data; nil if that is not known.
+  package var hashesDiffer: Finding? {
+    guard case .different(let revision, let hashes) = HashComparison(self) else { return nil }
+    let odd = oddMembers
+    let fix =
+      switch odd.count {
+      case 0:
+        "no majority shows which data is right. Start members that are only stopped, and check again. Otherwise save "
+          + "each member's data (quorate snapshot save NAME.db --from NAME), and compare it (quorate snapshot diff). "
+          + "Then rebuild the wrong member (quorate member rebuild NAME), or restore the right file (quorate restore FILE)"
+      case 1: "quorate member rebuild \(odd[0]) gives it the others' data, and keeps its own in another folder"
+      // While one is rebuilt, another could lead.
+      default: "quorate member remove \(odd.joined(separator: " ")), which keeps their data; then add them again"
+      }
+    let each = hashes.sorted { $0.key < $1.key }.map { "\($0.key) \(String($0.value, radix: 16))" }
+    let named = "\(odd.joined(separator: " and ")) \(odd.count == 1 ? "differs" : "differ") from the majority: "
+    return Finding(
+      .error, code: "etcd.hashes-differ", what: "the members' hashes differ at revision \(revision)",
+      why: (odd.isEmpty ? "" : named) + each.joined(separator: ", "), fix: fix)
   }
 }

@@ -36,9 +36,10 @@ enum MemberLog {
   private static func reason(in log: String) -> (weight: Weight, text: String)? {
     var best: (weight: Weight, text: String)?
     var wasFatal = false
+    var diskFault: String?
     let lines = log.split(whereSeparator: \.isNewline)
     for (index, line) in lines.enumerated() {
-      if line.contains("ready to serve client requests") { best = nil }
+      if line.contains("ready to serve client requests") { (best, diskFault) = (nil, nil) }
       if line.contains("elected leader"), best?.weight ?? .error < .error { best = nil }
       guard var entry = entry(line), !isOfShutdown(entry.text) else {
         wasFatal = wasFatal && line.allSatisfy(\.isWhitespace)
@@ -51,8 +52,13 @@ enum MemberLog {
       }
       // A member that stops itself has said why before.
       if entry.text.hasSuffix("server is stopping") { entry.weight = .error }
+      if [.fullDisk, .failingDisk].contains(LoggedCause(entry.text)) { diskFault = entry.text }
       if entry.weight >= best?.weight ?? .symptom { best = entry }
       wasFatal = entry.weight == .fatal
+    }
+    // A write that failed leaves files that the next start fails on, in words that name no cause.
+    if let last = best, let diskFault, LoggedCause(last.text) == nil {
+      return (last.weight, "\(last.text); before that: \(diskFault)")
     }
     return best
   }

@@ -8,6 +8,10 @@ public struct MemberTrouble: Sendable, Codable, Hashable {
   var cause: Finding?
   /// True if the host could not be reached: the member may well serve.
   var isUnasked: Bool?
+  /// True if the member's data is gone.
+  var isDataLost: Bool?
+  /// True if the service manager says that the member is stopped, as opposed to failing.
+  var isStopped: Bool?
   /// Why the service manager could not say how to look for the cause.
   var lookFailure: String?
 

@@ -63,6 +63,11 @@ struct MemberVitals {
         why: "a signal has stopped it (SIGSTOP)",
         fix: "let it continue, on the host: kill -CONT \(HostWords.printable(String(threads[0].id)))")
     }
+    return diskStall
+  }
+
+  /// The finding that the process hangs on its disk.
+  var diskStall: Finding? {
     let waiting = threads.filter { $0.state == "D" }
     guard Set(waiting).count < waiting.count else { return nil }
     return Finding(
@@ -77,6 +82,8 @@ struct MemberVitals {
   ///
   /// - Parameter leader: The leader's status from before the host was asked, so that new writes do not count.
   func lag(behind leader: EtcdMemberStatus) -> Finding? {
+    // A member that is cut off is behind as well, but does not catch up by waiting.
+    guard gauge("etcd_server_has_leader") == 1 else { return nil }
     func finding(_ what: String, _ why: String) -> Finding {
       Finding(
         .error, code: "member.behind", host: host.name, what: what, why: why,
@@ -96,9 +103,6 @@ struct MemberVitals {
       "the member is \(leader.raftIndex - applied) \(leader.raftIndex - applied == 1 ? "entry" : "entries") behind the leader",
       "it has applied \(applied) of \(leader.raftIndex), and serves when it has caught up")
   }
-
-  /// Whether the member is in touch with a leader.
-  var followsLeader: Bool { gauge("etcd_server_has_leader") == 1 }
 
   private func gauge(_ name: String) -> UInt64? {
     guard let (status, body) = answers.http(EtcdSurvey.metricsKey), status == 200,

@@ -139,7 +139,9 @@ extension PlanExecution {
     }
     let place = facts.host(of: leader)?.host
     if target == nil ? place != host : place == target { return .done }
-    let others = facts.voters.filter { $0.id != leader.id && facts.serves($0, apartFromAlarms: true) }
+    let others =
+      target == nil
+      ? await assessment.successors(of: leader, facts) : facts.voters.filter { facts.serves($0, apartFromAlarms: true) }
     guard let next = others.first(where: { target == nil || facts.host(of: $0)?.host == target }) else {
       return .again("\(target ?? "no other member") \(target == nil ? "" : "is not a voter that ")serves")
     }

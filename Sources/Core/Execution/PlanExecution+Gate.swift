@@ -83,9 +83,7 @@ extension PlanExecution {
     let facts = ClusterFacts(observation)
     guard let member = facts.member(on: host), facts.status(of: member)?.isLeader == true else { return }
     let start = settings.wallClock()
-    let others = facts.voters.filter { $0.id != member.id && facts.serves($0, apartFromAlarms: true) }.compactMap {
-      facts.host(of: $0)?.host
-    }
+    let others = await assessment.successors(of: member, facts).compactMap { facts.host(of: $0)?.host }
     let order = plan.hosts.map(\.name).filter { others.contains($0) }
     guard let target = order.first(where: { !later.contains($0) }) ?? order.last else { return }
     do {

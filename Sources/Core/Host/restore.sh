@@ -8,7 +8,8 @@
 #     member.undone-ID        the restored data, after the restore was undone
 #     quorate-restore-ID.copy a copy of DATA/member that runs alone, to take a snapshot of it
 #     quorate-defrag          the database while "defragment", which is no part of a restore, works on it
-# Each verb can be repeated, and continues where it was interrupted. "look" and "tool" change nothing.
+# Each verb can be repeated, and continues where it was interrupted. "look", "owner" and "tool" change
+# nothing.
 #
 # shellcheck disable=SC2016
 set -u
@@ -165,6 +166,10 @@ look) # prints the data's size in KiB, which cluster it belongs to, and how far 
     case $said in *state*) break ;; esac
   done
   echo "${said:-}"
+  ;;
+owner) # prints which member the data belongs to: each file of the log begins with that
+  set -- "$data"/member/wal/*.wal
+  od -An -v -tu4 -w8 -N 256 -- "$1" | awk "$newest_records"
   ;;
 tool) # IMAGE MINOR: finds the tool that restores here, and whether it can raise the revision
   # A new host has no data folder yet, and no container starts with a mount that is missing.

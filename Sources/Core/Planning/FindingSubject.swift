@@ -326,7 +326,7 @@ extension Finding.Subject.Member {
       case "not-running": .notRunning
       case "refused": .refused
       case "paused": .paused
-      case "data-lost", "data-unreadable", "removed": .lostData
+      case "data-lost", "data-unreadable", "other-data", "removed": .lostData
       default: .other
       }
   }

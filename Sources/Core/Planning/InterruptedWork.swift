@@ -9,7 +9,7 @@ struct InterruptedWork {
   ///   - awaitingServed: Whether a member that runs must show the pairs before their staged copies go.
   func stages(on hosts: [HostInput]? = nil, awaitingServed: Bool = true) -> [Stage] {
     let hosts = (hosts ?? input.hosts).map {
-      HostSteps(host: $0.host.name, steps: staged($0, awaitingServed: awaitingServed))
+      HostSteps(host: $0.host.name, steps: staged($0, awaitingServed: awaitingServed) + $0.discardingDefragCopy)
     }.filter { !$0.steps.isEmpty }
     return hosts.isEmpty ? [] : [Stage(id: .resuming, after: [], rollout: .together, hosts: hosts)]
   }
@@ -27,5 +27,14 @@ struct InterruptedWork {
         .discardStaged(folder: folder)
       ]
     }
+  }
+}
+
+extension HostInput {
+  /// Removes what a power cut leaves of an offline defragmentation (`restore.sh`): a link to the database, which keeps
+  /// its space once the file is replaced.
+  var discardingDefragCopy: [Step] {
+    let (folder, name) = (host.layout.dataFolder, "quorate-defrag")
+    return observed.answers.folder(folder)?.contains(name) == true ? [.discardStaged(folder: "\(folder)/\(name)")] : []
   }
 }

@@ -80,11 +80,13 @@ struct Membership: Sendable {
     if rebuilding != nil { curedAlarms = facts.alarms.filter { $0.kind == .corrupt } }
     var places: [(member: EtcdMember?, host: HostSpec)] = []
     var rejoining: [Removal] = []
+    // A member with wrong data goes before anybody copies it. A learner may have done so already.
+    let wrong = spec.hosts.filter { $0.name == rebuilding?.host && facts.differs($0.name) }
     for member in members {
       let name = facts.host(of: member)?.host
       if let host = spec.hosts.first(where: { $0.name == name }) {
         places.append((member, host))
-        let isRebuilt = rebuilding.map { isDue($0, member, host, facts) } == true
+        let isRebuilt = rebuilding.map { isDue($0, member, host, facts) } == true || member.isLearner && !wrong.isEmpty
         let reason =
           movingData.contains(host.name) ? nil : Self.reason(member, on: host, observed[host.name], facts)
         guard let reason = isRebuilt ? .rebuilt : reason else { continue }
@@ -102,7 +104,8 @@ struct Membership: Sendable {
     removing = removing.filter(\.member.isLearner) + removing.filter { !$0.member.isLearner }
     places.removeAll { place in removing.contains { $0.member == place.member } }
     let learners = places.filter { $0.member?.isLearner == true && spec.hosts.contains($0.host) }.map(\.host)
-    for host in learners + spec.hosts.filter({ !learners.contains($0) }) {
+    let first = wrong + learners
+    for host in first + spec.hosts.filter({ !first.contains($0) }) {
       let member = places.first { $0.host == host }?.member
       let replaced = rejoining.first { $0.host == host }
       guard member?.isLearner != false || replaced != nil else { continue }
@@ -119,6 +122,26 @@ struct Membership: Sendable {
         && observed[host.name].map { Self.isLeftRunning(host, $0, facts) } == true
     }
     judge(facts)
+  }
+
+  /// The error that the voters which a joining member could copy differ, or the note that this is unknown. It copies
+  /// whichever leads, and wrong data would gain a vote.
+  func unprovenSources(in observation: ClusterObservation) -> [Finding] {
+    guard let first = joining.first else { return [] }
+    let gone = removing.map(\.host.name) + [first.host]
+    let sources = ClusterObservation(
+      members: observation.members.filter { $0.status?.isLearner == false && !gone.contains($0.host) })
+    switch HashComparison(sources) {
+    case .different:
+      guard var finding = observation.hashesDiffer else { return [] }
+      finding.what = "\(first.host) could copy wrong data if it joined now: \(finding.what)"
+      return [finding]
+    case .notComparable(let why) where sources.members.count > 1:
+      return [
+        Finding(.note, code: "etcd.not-compared", what: "the data that \(first.host) copies was not compared", why: why)
+      ]
+    default: return []
+    }
   }
 
   /// Why a member of a configured host cannot stay as it is; nil: it can.

@@ -47,11 +47,17 @@ struct PlanPreparation {
     observation.members.removeAll { identity.apart[$0.host] != nil }
     let changesMembers = changingMembers ?? traits.changesMembers
     let moves = changesMembers ? try await memberMoves(survey, identity, observation) : MemberMoves()
-    let membership =
-      changesMembers
-      ? membership(
+    func changes(by observation: ClusterObservation) -> Membership? {
+      self.membership(
         of: observation, survey.observed, identity, isWhole: failures.isEmpty, moves: moves,
-        rebuilding: traits.rebuilding) : nil
+        rebuilding: traits.rebuilding)
+    }
+    var membership = changesMembers ? changes(by: observation) : nil
+    if let planned = membership, !planned.joining.isEmpty || traits.rebuilding != nil {
+      observation = await assessment.hashingVoters(of: observation)
+      membership = changes(by: observation)
+      findings += membership?.unprovenSources(in: observation) ?? []
+    }
     findings +=
       Preflight(
         spec: spec, observed: survey.observed, members: members, identity: identity,

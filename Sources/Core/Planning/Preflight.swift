@@ -87,6 +87,29 @@ struct Preflight {
         + "as it is")
   }
 
+  /// The probe that reads whose data a host has.
+  static let ownerID = "core:data-owner"
+
+  /// Data that another host's record claims: disks or folders were mixed up. An id that no record has proves nothing,
+  /// because a member that joins gets its record last.
+  static func otherData(
+    _ host: HostSpec, among hosts: [HostSpec], _ observed: [String: ObservedHost], _ members: ClusterObservation
+  ) -> Finding? {
+    guard let seen = observed[host.name], seen.restore(host.layout) == nil,
+      let own = seen.record(host.layout)?.memberID,
+      let id = members[host.name]?.memberID
+        ?? SurvivorData(host: host.name, looked: seen.answers.output(ownerID) ?? "").memberID,
+      id.description != own,
+      let owner = hosts.first(where: { observed[$0.name]?.record($0.layout)?.memberID == id.description })
+    else { return nil }
+    return Finding(
+      .error, code: "member.other-data", host: host.name,
+      what: "\(host.layout.dataFolder) holds the data of \(owner.name), not of \(host.name)",
+      why: "the data is that of the member \(id), but \(host.layout.memberRecord) says \(own)",
+      fix: "stop the member if it runs, and put the host's own data back (is the right disk mounted?); then run "
+        + "quorate apply. If that data is gone: quorate member rebuild \(host.name)")
+  }
+
   /// Data on a host that has no record of a member.
   ///
   /// - Parameter isServed: Whether members on other hosts serve: the cluster then does not need this data.
@@ -201,7 +224,8 @@ struct Preflight {
     if let unmounted = DataMount(host: host, seen: seen).finding(serves: serves) { findings.append(unmounted) }
     if let restore = Self.unfinishedRestore(host, seen) { findings.append(restore) }
     if let other = Self.otherServiceManager(spec, host, seen) { findings.append(other) }
-    if let lost = Self.lostData(host, seen), !joining.contains(host.name), identity.apart[host.name] == nil {
+    let lost = Self.lostData(host, seen) ?? Self.otherData(host, among: spec.hosts, observed, members)
+    if let lost, !joining.contains(host.name), identity.apart[host.name] == nil {
       findings.append(lost)
     }
     if identity.phase == .existing, record == nil, !hasData, !joining.contains(host.name) {
@@ -223,6 +247,13 @@ struct Preflight {
     // What a plan's steps need is asked for with them (DiskRoom).
     if let full = Self.littleRoom(host, seen, needed: 2 << 30) { findings.append(full) }
     return findings
+  }
+}
+
+extension ObservedHost {
+  /// Whether the member's data is known to be gone, as opposed to unmounted, unreadable or in another folder.
+  func hasLostData(_ host: HostSpec) -> Bool {
+    Preflight.lostData(host, self)?.code == "member.data-lost" && formerDataFolder(host.layout) == nil
   }
 }
 

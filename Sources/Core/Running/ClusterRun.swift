@@ -212,8 +212,7 @@ public actor ClusterRun {
   ///
   /// - Throws: ``PluginError`` when a plugin cannot go on; ``RunFailure`` when a file on this machine cannot be read.
   public func plan(_ request: PlanRequest, survey: SurveyResult) async throws -> Plan {
-    let hashed = await assessment.hashing(survey, for: request.traits.rebuilding)
-    let survey = try await lookingAtControlPlane(hashed, for: request)
+    let survey = try await lookingAtControlPlane(survey, for: request)
     var input = try await PlanPreparation(assessment).inputDespiteSilence(of: survey, for: request)
     input.hasSupply = settings.programSupply != nil
     if request.traits.installsPrograms, !hasInstalled {

@@ -123,13 +123,14 @@ private final class SnapshotProgress: Sendable {
 
 extension ClusterHealth {
   /// The hosts whose members can provide a snapshot, best first: healthy followers, to spare the leader; then the
-  /// leader; then members that answer but are not healthy. Learners are left out, since they may not have everything
-  /// yet.
+  /// leader; then members that answer but are not healthy; last, those whose hashes differ from the majority's.
+  /// Learners are left out, since they may not have everything yet.
   public func snapshotSources(_ observation: ClusterObservation) -> [String] {
     let answering = observation.members.filter { $0.status?.isLearner == false }
+    let odd = observation.oddMembers
     let rank = { (member: MemberObservation) in
-      !member.health.isHealthy ? 2 : member.memberID == self.leaderID ? 1 : 0
+      odd.contains(member.host) ? 3 : !member.health.isHealthy ? 2 : member.memberID == self.leaderID ? 1 : 0
     }
-    return (0...2).flatMap { wanted in answering.filter { rank($0) == wanted }.map(\.host) }
+    return (0...3).flatMap { wanted in answering.filter { rank($0) == wanted }.map(\.host) }
   }
 }

@@ -2,9 +2,10 @@ internal import QuorateContracts
 
 /// How to find out why a member that runs as a systemd unit does not start.
 enum UnitDiagnosis {
-  /// The last lines of the journal of the unit ($1): etcd's, and systemd's about it.
+  /// The last lines of the journal of the unit ($1): etcd's, and systemd's about it. With `--since`, `-n` gives the
+  /// first lines on systemd 252.
   private static let logText =
-    "journalctl -q --no-pager -o cat -n 1000 -u \"$1\" --since=\"-${QUORATE_SECONDS:-300}s\" 2>/dev/null; true"
+    "journalctl -q --no-pager -o cat -u \"$1\" --since=\"-${QUORATE_SECONDS:-300}s\" 2>/dev/null | tail -n 1000"
 
   /// Prints why the unit ($1) does not start: it has failed or is stopped with no start pending; or it is waiting for a
   /// restart after exiting three times, or once because of its flags ($2). A unit that is starting has not failed,

@@ -77,7 +77,9 @@ extension ExplanationSubject {
 
       etcd.hashes-differ
       Members have different data at the same revision. One of them is damaged.
-      fix: Rebuild the member that differs from the others: `quorate member rebuild NAME`.
+      No member joins until they agree, because it could copy the wrong data.
+      fix: Rebuild the member that differs from the majority: `quorate member rebuild NAME`. Without a majority, first
+      compare a snapshot of each member: `quorate snapshot save --from NAME`, `quorate snapshot diff`.
 
       etcd.history
       The history of all keys is dropped. Reading an older revision fails afterwards. Every key keeps its value.
@@ -163,7 +165,7 @@ extension ExplanationSubject {
       etcd.not-compared
       The members' data was not compared, because clients would have had to wait. A large database is compared by the
       hashes that etcd 3.5.5 and later store at each compaction. A member has none until its first compaction after a
-      start; Kubernetes compacts every five minutes.
+      start; Kubernetes compacts every five minutes. Before a member joins, the note gives another reason.
       fix: Wait for the next compaction, or run `quorate health --fresh-hashes` when few clients write.
 
       etcd.not-etcd

@@ -121,6 +121,11 @@ extension ExplanationSubject {
       fix: If `quorate plan` shows no restart, the kubelet may not have read the manifest yet. Look at the kubelet's
       log.
 
+      member.other-data
+      The data folder holds the data of another host's member. Disks or folders were mixed up.
+      fix: Stop the member if it runs, put its own data back, and run `quorate apply`. If that data is gone, run
+      `quorate member rebuild NAME`.
+
       member.other-service-manager
       The member runs under another service manager than the configuration says. Both would start it, on the same
       data.

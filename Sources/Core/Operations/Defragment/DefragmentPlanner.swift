@@ -58,7 +58,11 @@ struct DefragmentPlanner {
           why: "reads at an older revision, and watches that start there, get an error; every key keeps its value"))
     }
     if !ordered.isEmpty { findings += clearing.interruption }
-    let turns = ordered.map { offline($0.host, findings: &findings) ?? online($0.host, facts, findings: &findings) }
+    let turns = ordered.map { member -> HostSteps in
+      var turn = offline(member.host, findings: &findings) ?? online(member.host, facts, findings: &findings)
+      turn.steps = (input.hosts.first { $0.host.name == turn.host }?.discardingDefragCopy ?? []) + turn.steps
+      return turn
+    }
     stages.append(
       Stage(id: .defragmenting, after: stages.map(\.id), rollout: .oneAtATime(gate: clearing.gate), hosts: turns))
     for member in ordered {

@@ -2,6 +2,8 @@
 struct PauseMember: Operation {
   /// Its host, by name.
   var host: String
+  /// The finding that its process hangs on its disk: no signal ends it then.
+  var stall: Finding?
 
   static let goal = Goal.named("pause-member")
   static let stages = [
@@ -13,6 +15,7 @@ struct PauseMember: Operation {
     traits.allowsUnreachableHosts = true
     traits.goesOnWithoutSilentHosts = true
     traits.goesHostByHost = true
+    traits.comparesHashes = true
     return traits
   }
 
@@ -29,8 +32,19 @@ struct PauseMember: Operation {
     }
   }
 
+  func completed(by run: ClusterRun, _ cluster: inout PlanInput) async throws -> any Operation {
+    guard let own = cluster.hosts.first(where: { $0.host.name == host }), !own.isHealthy,
+      case .success(let seen)? = await run.look([host: MemberVitals.probes(for: own.host)]).first?.seen
+    else { return self }
+    return PauseMember(host: host, stall: MemberVitals(host: own.host, answers: seen.answers).diskStall)
+  }
+
   func plan(for cluster: PlanInput) -> Plan {
     var findings = findings(of: cluster) + cluster.lacks(host)
+    if var stall {
+      stall.what = "\(host) cannot be stopped now: \(stall.what)"
+      findings.append(stall)
+    }
     let own = cluster.hosts.first { $0.host.name == host }
     // One that runs but does not serve is stopped like any other, even if its supervisor is gone.
     let runs =
@@ -44,6 +58,11 @@ struct PauseMember: Operation {
       var steps = [own.write(Array("\(cluster.now.text)\n".utf8), to: own.host.layout.pauseRecord, mode: 0o600)]
       if runs {
         findings.append(verdict(cluster))
+        if var differing = cluster.observation.hashesDiffer {
+          // kubeadm turns on etcd's check for that at the start.
+          (differing.severity, differing.what) = (.warning, "\(host) may not start again: \(differing.what)")
+          findings.append(differing)
+        }
         let facts = ClusterFacts(cluster.observation)
         let leads = facts.member(on: host).map { facts.leaders(among: facts.voters).contains($0.id) } ?? false
         if leads, !others(facts).isEmpty { steps.insert(.etcd(.moveLeader(to: nil)), at: 0) }
