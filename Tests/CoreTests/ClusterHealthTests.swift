@@ -177,6 +177,12 @@ import Testing
     #expect(cluster([5, 5, 6, nil, nil]).oddMembers.isEmpty)
   }
 
+  @Test func `A host that is still to join does not count against the majority`() {
+    var observation = cluster([5, 6, 5])
+    observation.members.append(MemberObservation(host: "new", peerURL: "", clientURL: "", health: .unreachable("off")))
+    #expect(observation.oddMembers == ["infra1"])
+  }
+
   @Test func `A member that refuses to start beside members that differ is not told to copy them`() {
     let observation = ObservedClusters(states: [.unreachable, .healthy, .healthy], hashes: [nil, 6, 5]).observation
     let trouble = MemberTrouble(failure: "etcd ended", reason: "found data inconsistency with peers")

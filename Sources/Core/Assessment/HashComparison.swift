@@ -49,11 +49,13 @@ public enum HashComparison: Sendable, Codable, Hashable {
 }
 
 extension ClusterObservation {
-  /// The hosts whose members differ from a majority of all members; empty if there is no such majority.
+  /// The hosts whose members differ from a majority of all voters; empty if there is no such majority.
   var oddMembers: [String] {
-    guard case .different(_, let hashes) = HashComparison(self),
-      let common = hashes.values.first(where: { hash in hashes.values.count { $0 == hash } * 2 > members.count })
-    else { return [] }
+    guard case .different(_, let hashes) = HashComparison(self) else { return [] }
+    let quorum = ClusterFacts.quorum(of: max(ClusterFacts(self).voters.count, hashes.count))
+    guard let common = hashes.values.first(where: { hash in hashes.values.count { $0 == hash } >= quorum }) else {
+      return []
+    }
     return hashes.filter { $0.value != common }.keys.sorted()
   }
 
@@ -65,8 +67,9 @@ extension ClusterObservation {
       switch odd.count {
       case 0:
         "no majority shows which data is right. Start members that are only stopped, and check again. Otherwise save "
-          + "each member's data (quorate snapshot save NAME.db --from NAME), and compare it (quorate snapshot diff). "
-          + "Then rebuild the wrong member (quorate member rebuild NAME), or restore the right file (quorate restore FILE)"
+          + "each member's data (quorate snapshot save NAME.db --from NAME), and compare it "
+          + "(quorate snapshot diff FILE FILE). Then rebuild the wrong member (quorate member rebuild NAME), or restore "
+          + "the right file (quorate restore FILE)"
       case 1: "quorate member rebuild \(odd[0]) gives it the others' data, and keeps its own in another folder"
       // While one is rebuilt, another could lead.
       default: "quorate member remove \(odd.joined(separator: " ")), which keeps their data; then add them again"

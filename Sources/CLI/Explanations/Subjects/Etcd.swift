@@ -79,7 +79,7 @@ extension ExplanationSubject {
       Members have different data at the same revision. One of them is damaged.
       No member joins until they agree, because it could copy the wrong data.
       fix: Rebuild the member that differs from the majority: `quorate member rebuild NAME`. Without a majority, first
-      compare a snapshot of each member: `quorate snapshot save --from NAME`, `quorate snapshot diff`.
+      compare a snapshot of each member: `quorate snapshot save --from NAME`, `quorate snapshot diff FILE FILE`.
 
       etcd.history
       The history of all keys is dropped. Reading an older revision fails afterwards. Every key keeps its value.
