@@ -2,7 +2,7 @@
 import PackageDescription
 
 // Sources/<folder> is the module Quorate<folder>, Sources/PluginSystem/<folder> the module QuoratePlugin<folder>; a bundled
-// plugin is Sources/Plugins/<name>, one line below, and one line in Sources/Bundle/BundledPlugins.swift. A module can import
+// plugin is Sources/Plugins/<name>, one line below, and one line in Sources/BundledPlugins. A module can import
 // what stands in its `needs`, and nothing else: `scripts/build` holds it to that.
 
 let settings: [SwiftSetting] = [
@@ -44,6 +44,8 @@ func library(_ name: String, in folder: String, pkgConfig: String, package: Stri
   .systemLibrary(name: name, path: "Sources/\(folder)/\(name)", pkgConfig: pkgConfig, providers: [.apt([package])])
 }
 
+/// Tests that only run the command do not name it in `needs`: a build with tests builds it anyway, and they would be
+/// compiled again each time it is linked.
 func tests(
   _ name: String, at path: String? = nil, needs: [Target.Dependency], resources: [Resource] = []
 ) -> Target {
@@ -125,10 +127,11 @@ let package = Package(
     .library(name: "QuoratePluginKit", targets: ["QuoratePluginKit"]),
     .library(name: "QuoratePluginMessages", targets: ["QuoratePluginMessages"]),
     .library(name: "QuoratePluginHost", targets: ["QuoratePluginHost"]),
-    .library(name: "QuoratePluginDirectory", targets: ["QuoratePluginDirectory"]),
     .library(name: "QuoratePKI", targets: ["QuoratePKI"]),
     .library(name: "QuorateTesting", targets: ["QuorateTesting"]),
-    .library(name: "QuorateConfiguration", targets: ["QuorateConfiguration"]),
+    // Programs that depend on one of these two can import QuorateCore as well.
+    .library(name: "QuorateConfiguration", targets: ["QuorateConfiguration", "QuorateCore"]),
+    .library(name: "QuoratePluginDirectory", targets: ["QuoratePluginDirectory", "QuorateCore"]),
     .library(name: "QuorateBundle", targets: ["QuorateBundle"]),
     .executable(name: "quorate", targets: ["quorate"]),
     .library(name: "swift-issuer", type: .dynamic, targets: ["SwiftIssuer"]),
@@ -144,14 +147,16 @@ let package = Package(
     module("Contracts"),
     module("Kubeadm", needs: ["QuorateContracts"]),
     module("EtcdAPI", needs: ["QuorateContracts"]),
+    // Values only. Whatever needs no more than these is not compiled again when Core changes.
+    module("Plan", needs: ["QuorateContracts", "QuorateKubeadm", "QuorateEtcdAPI"]),
     module(
-      "Core", needs: ["QuorateContracts", "QuorateKubeadm", "QuorateEtcdAPI"],
+      "Core", needs: ["QuoratePlan", "QuorateContracts", "QuorateKubeadm", "QuorateEtcdAPI"],
       resources: ["Host/program.sh", "Host/restore.sh", "ControlPlane/control-plane.sh"].map { .embedInCode($0) }),
     // What hosts lack: which programs belong together, where they come from, and the file that brings them to sites without a
     // network.
     module(
       "Provisioning",
-      needs: ["QuorateCore", "QuorateKubeadm", "QuoratePKI", "QuorateProcesses", "QuorateHTTP", "CCurl"],
+      needs: ["QuoratePlan", "QuorateKubeadm", "QuoratePKI", "QuorateProcesses", "QuorateHTTP", "CCurl"],
       resources: [.embedInCode("Supplies/packages.sh")]),
     // Snapshots on the operator's side: taking, checking, keeping, pruning, proving and comparing them.
     module("Backups", needs: ["QuorateCore", "QuorateEtcd", "QuoratePKI", "QuorateProcesses", "FolderStore"]),
@@ -159,7 +164,7 @@ let package = Package(
     module("Processes", needs: ["QuorateContracts", "CSpawn"], exclude: ["CSpawn"]),
     module("Reading", needs: ["QuorateContracts", "QuorateKubeadm", "CLibYAML"], exclude: ["CLibYAML"]),
     module("Inventories", needs: ["QuorateContracts", "QuorateKubeadm", "QuorateProcesses", "QuorateReading"]),
-    module("Configuration", needs: ["QuorateCore", "QuorateReading", "QuorateInventories"]),
+    module("Configuration", needs: ["QuoratePlan", "QuorateReading", "QuorateInventories"]),
     module("PKI", needs: ["QuorateContracts", "COpenSSL", "CMemoryWiping"], exclude: ["COpenSSL", "CMemoryWiping"]),
     .target(name: "CMemoryWiping", dependencies: ["COpenSSL"], path: "Sources/PKI/CMemoryWiping"),
     module("HTTP", needs: ["QuorateContracts", "CCurl"], exclude: ["CCurl"]),
@@ -177,7 +182,7 @@ let package = Package(
     pluginSystem(
       "Directory",
       needs: [
-        "QuorateCore", "QuorateConfiguration", "QuoratePKI", "QuoratePluginMessages", "QuoratePluginHost",
+        "QuoratePlan", "QuorateConfiguration", "QuoratePKI", "QuoratePluginMessages", "QuoratePluginHost",
         "COpenBeneath",
       ], exclude: ["COpenBeneath"]),
     .systemLibrary(name: "COpenBeneath", path: "Sources/PluginSystem/Directory/COpenBeneath"),
@@ -193,10 +198,12 @@ let package = Package(
         "go-issuer.go", "rust-issuer.rs", "Cargo.toml", "shell-issuer.sh",
       ].map { .embedInCode("Files/\($0)") }),
     module("Testing", needs: ["QuorateContracts", "QuorateKubeadm"]),
+    module("BundledPlugins", needs: ["QuorateContracts"] + bundled.map { .byName(name: $0.name) }),
     module(
       "Bundle",
-      needs: bundled.map { .byName(name: $0.name) } + [
-        "QuorateCore", "QuorateConfiguration", "QuoratePKI", "QuorateEtcd", "QuorateProcesses", "QuorateProvisioning",
+      needs: [
+        "QuorateBundledPlugins", "QuorateCore", "QuorateConfiguration", "QuoratePKI", "QuorateEtcd", "QuorateProcesses",
+        "QuorateProvisioning",
       ]),
     library("CLibYAML", in: "Reading", pkgConfig: "yaml-0.1", package: "libyaml-dev"),
     library("COpenSSL", in: "PKI", pkgConfig: "libcrypto", package: "libssl-dev"),
@@ -250,9 +257,11 @@ let package = Package(
     tests(
       "Core",
       needs: [
-        "QuorateContracts", "QuorateKubeadm", "QuorateEtcdAPI", "QuorateCore", "QuorateTesting", "SnapshotMaker",
+        "QuorateContracts", "QuorateKubeadm", "QuorateEtcdAPI", "QuoratePlan", "QuorateCore", "QuorateTesting",
+        "SnapshotMaker",
         "LocalTransport",
       ]),
+    tests("Contracts", needs: ["QuorateContracts", "QuorateKubeadm", "QuorateEtcdAPI", "QuorateTesting"]),
     tests("Kubeadm", needs: ["QuorateKubeadm", "QuorateTesting"]),
     tests(
       "StaticPod", needs: ["LoadedPlugins", "StaticPod", "QuorateKubeadm", "QuorateTesting"],
@@ -272,7 +281,7 @@ let package = Package(
     tests("UnitFile", needs: ["LoadedPlugins", "UnitFile", "QuorateKubeadm", "QuorateTesting"]),
     tests(
       "Configuration",
-      needs: ["QuorateCore", "QuorateConfiguration", "QuorateReading", "QuorateBundle", "QuorateTesting"],
+      needs: ["QuoratePlan", "QuorateConfiguration", "QuorateReading", "QuorateBundledPlugins", "QuorateTesting"],
       resources: [.copy("Cases")]),
     tests(
       "PKI", needs: ["QuoratePKI", "QuorateContracts", "QuorateKubeadm", "QuorateTesting", "COpenSSL"],
@@ -296,26 +305,26 @@ let package = Package(
     tests(
       "PluginTrial",
       needs: [
-        "quorate", "QuoratePluginTrial", "QuoratePluginTemplates", "QuoratePluginHost", "QuoratePluginMessages",
+        "QuoratePluginTrial", "QuoratePluginTemplates", "QuoratePluginHost", "QuoratePluginMessages",
         "QuorateContracts", "QuoratePKI", "QuorateTesting",
       ], resources: [.copy("own-authority.py")]),
     tests(
       "PluginHost",
       needs: [
-        "quorate", "QuoratePluginHost", "QuoratePluginMessages", "QuorateContracts", "QuorateKubeadm", "QuoratePKI",
+        "QuoratePluginHost", "QuoratePluginMessages", "QuorateContracts", "QuorateKubeadm", "QuoratePKI",
         "OpenSSLIssuer", "QuorateTesting",
       ], resources: [.copy("Plugins")]),
     tests(
       "IssuerPlugins",
       needs: [
-        "quorate", "PKCS11Issuer", "CFSSLIssuer", "QuoratePluginDirectory", "QuoratePluginHost",
+        "PKCS11Issuer", "CFSSLIssuer", "QuoratePluginDirectory", "QuoratePluginHost",
         "QuoratePluginMessages", "QuorateContracts", "QuoratePKI", "OpenSSLIssuer", "QuorateTesting",
       ]),
     tests(
       "PluginDirectory",
       needs: [
-        "quorate", "QuoratePluginDirectory", "QuoratePluginHost", "QuoratePluginMessages", "QuorateConfiguration",
-        "QuorateCore", "QuoratePKI", "StaticPod", "OpenSSLIssuer", "QuorateTesting",
+        "QuoratePluginDirectory", "QuoratePluginHost", "QuoratePluginMessages", "QuorateConfiguration",
+        "QuoratePlan", "QuoratePKI", "StaticPod", "OpenSSLIssuer", "QuorateTesting",
       ]),
     tests(
       "CLI",
@@ -326,10 +335,13 @@ let package = Package(
       resources: [.copy("Cases")]),
     tests("Backups", needs: ["QuorateBackups", "QuorateCore", "QuorateEtcdAPI", "QuorateTesting", "SnapshotMaker"]),
     tests("Bundle", needs: ["QuorateBundle"]),
-    tests("Provisioning", needs: ["QuorateProvisioning", "QuorateCore", "QuorateProcesses", "QuorateTesting"]),
+    tests("Provisioning", needs: ["QuorateProvisioning", "QuoratePlan", "QuorateProcesses", "QuorateTesting"]),
     tests(
       "EndToEnd", at: "Tests/EndToEnd",
-      needs: ["quorate", "QuorateBundle", "QuorateCore", "QuorateProcesses", "QuorateTesting", "S3TestServer"]),
+      needs: [
+        "QuorateBundledPlugins", "QuorateContracts", "QuorateKubeadm", "QuorateProcesses", "QuorateTesting",
+        "S3TestServer",
+      ]),
     // No tests: programs whose libraries `scripts/check` looks at.
     .executableTarget(
       name: "ContractsAlone", dependencies: ["QuorateContracts"], path: "Tests/ContractsAlone", swiftSettings: settings),

@@ -1,4 +1,4 @@
-public import QuorateCore
+public import QuoratePlan
 
 /// Reads a configuration: YAML in, a checked ``ClusterSpec`` and every finding out.
 ///

@@ -1,4 +1,4 @@
-public import QuorateCore
+public import QuoratePlan
 
 /// Where each part of a configuration is written: `spec.hosts[1].address`, `spec.transport.with.identityFile`.
 ///

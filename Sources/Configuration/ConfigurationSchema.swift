@@ -1,4 +1,4 @@
-public import QuorateCore
+public import QuoratePlan
 
 /// The description of the whole document: `quorate schema`, the reference page and decoding come from this value.
 public struct ConfigurationSchema: Sendable {

@@ -1,4 +1,4 @@
-internal import QuorateCore
+internal import QuoratePlan
 
 /// The plugins that are used if the configuration chooses none: those of the guide.
 enum DefaultPlugin {

@@ -1,4 +1,4 @@
-public import QuorateCore
+public import QuoratePlan
 
 /// What reading a configuration gave.
 public struct LoadedConfiguration: Sendable {

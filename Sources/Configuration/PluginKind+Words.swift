@@ -1,4 +1,4 @@
-internal import QuorateCore
+internal import QuoratePlan
 
 extension PluginKind {
   /// The key in `spec` that chooses a plugin of this kind.

@@ -1,4 +1,4 @@
-public import QuorateCore
+public import QuoratePlan
 
 /// A plugin from outside that is there and cannot be used.
 public struct RefusedPlugin: Sendable, Hashable {

@@ -1,4 +1,4 @@
-public import QuorateCore
+public import QuoratePlan
 
 /// A YAML file of another kind than a cluster's configuration, read the same way: by a description, with the place of
 /// everything, and every fault at once. `${…}` is text in it: it takes nothing from elsewhere.

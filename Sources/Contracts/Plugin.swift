@@ -34,6 +34,13 @@ public struct PluginDescriptor: Sendable, Codable, Hashable {
   public var needsAuthorityCertificate: Bool
   /// Whether an issuer signs only with a CA whose key it is given, and makes none; nil: it does not say.
   public var needsAuthorityKey: Bool?
+  /// Not encoded: a plugin from outside has those of the bundled plugin that it wraps or replaces.
+  package var capabilities: Set<PluginCapability> = []
+
+  private enum CodingKeys: CodingKey {
+    case id, kind, version, summary, settings, manifestForm, keepsAuthorityKey, needsAuthorityCertificate,
+      needsAuthorityKey
+  }
 
   /// Creates a descriptor.
   public init(

@@ -1,4 +1,2 @@
-// What is below Core belongs to it: `import QuorateCore` means all of it, and no file of this module imports it again.
-@_exported public import QuorateContracts
-@_exported public import QuorateEtcdAPI
-@_exported public import QuorateKubeadm
+// `import QuorateCore` includes the modules below it, and no file of this module imports them again.
+@_exported public import QuoratePlan

@@ -1,5 +1,5 @@
 import QuorateConfiguration
-import QuorateCore
+import QuoratePlan
 import Testing
 
 /// Differences from Ansible's own reading that were found and fixed, by comparison with a real `ansible-inventory` of

@@ -1,6 +1,6 @@
 import Foundation
 import QuorateConfiguration
-import QuorateCore
+import QuoratePlan
 import Testing
 
 /// Every `Cases/NAME.yaml` is loaded, and its findings must be those of `Cases/NAME.expected`, to the letter. A first

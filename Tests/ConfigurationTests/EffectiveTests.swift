@@ -1,6 +1,6 @@
 import Foundation
 import QuorateConfiguration
-import QuorateCore
+import QuoratePlan
 import Testing
 
 @Suite struct EffectiveTests {
@@ -11,7 +11,11 @@ import Testing
     let bytes = try Data(contentsOf: CaseTests.folder.appending(path: name + ".yaml"))
     for environment in [nil, "laptop"] {
       let loaded = KnownPlugins.loader.load(file: name + ".yaml", bytes: Array(bytes), environment: environment)
-      guard let spec = loaded.spec, let effective = loaded.effective else { continue }
+      guard let spec = loaded.spec else {
+        #expect(loaded.findings.contains { $0.severity == .error })
+        continue
+      }
+      let effective = try #require(loaded.effective)
       let written = load(effective.yaml(origins: true, defaults: false))
       #expect(written.spec == spec, "\(effective.yaml(defaults: false))\n\(text(written.findings))")
       let plain = load(effective.yaml(origins: false, defaults: false))

@@ -1,5 +1,5 @@
 import QuorateConfiguration
-import QuorateCore
+import QuoratePlan
 import Testing
 
 /// Less simple things that people have in ssh_config, Terraform's output and kubeadm's files.

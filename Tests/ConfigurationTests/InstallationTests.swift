@@ -1,5 +1,5 @@
 import QuorateConfiguration
-import QuorateCore
+import QuoratePlan
 import Testing
 
 /// The source of the programs that hosts lack, according to the configuration.

@@ -1,5 +1,5 @@
 import QuorateConfiguration
-import QuorateCore
+import QuoratePlan
 
 /// A machine with a few names and files, and no network.
 enum InventoryFixtures {

@@ -1,6 +1,6 @@
 import Foundation
 import QuorateConfiguration
-import QuorateCore
+import QuoratePlan
 import QuorateTesting
 import Testing
 

@@ -1,5 +1,5 @@
 import QuorateConfiguration
-import QuorateCore
+import QuoratePlan
 
 /// Plugins to load configurations with: the names of the bundled ones, with a few settings of each type.
 enum KnownPlugins {
@@ -18,8 +18,9 @@ enum KnownPlugins {
           "jump",
           .object(SchemaObject([SchemaKey("host", .string(form: TextForm.hostName), required: true, "The host.")])),
           "A host in between."),
-      ])),
-    plugin("local", .transport),
+      ])
+    ).with(.logsInAtEndpoint),
+    plugin("local", .transport).with(.runsOnThisMachine),
     plugin("openssl", .certIssuer),
     PluginDescriptor(
       id: "cfssl", kind: .certIssuer, version: "1.0.0", summary: "A cfssl server.",

@@ -1,5 +1,5 @@
 import QuorateConfiguration
-import QuorateCore
+import QuoratePlan
 import Testing
 
 /// Configurations with a mistake that people make late in the evening. The first finding must be about that mistake.

@@ -1,5 +1,5 @@
 import QuorateConfiguration
-import QuorateCore
+import QuoratePlan
 import Testing
 
 /// Files as editors, shells and web pages leave them.

@@ -1,7 +1,7 @@
 import Foundation
-import QuorateBundle
+import QuorateBundledPlugins
 import QuorateConfiguration
-import QuorateCore
+import QuoratePlan
 import QuorateReading
 import Testing
 

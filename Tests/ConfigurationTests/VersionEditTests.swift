@@ -1,5 +1,5 @@
 import QuorateConfiguration
-import QuorateCore
+import QuoratePlan
 import Testing
 
 @Suite struct VersionEditTests {

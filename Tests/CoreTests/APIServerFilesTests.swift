@@ -41,7 +41,7 @@ import Testing
     for round in 0..<EveryTest.inputs(5000) {
       var bytes = texts[round % 2]
       for _ in 0...next(3) { bytes[next(bytes.count)] = next(2) == 0 ? bytes[next(bytes.count)] : UInt8(next(256)) }
-      _ = APIServerSight(String(decoding: bytes, as: UTF8.self))
+      _ = APIServerStatus(String(decoding: bytes, as: UTF8.self))
       let manifest = APIServerManifest(ObservedFile(kind: .regular, content: bytes))
       guard let manifest, let changed = manifest.with([new]) else { continue }
       edits += 1

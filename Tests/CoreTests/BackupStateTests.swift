@@ -141,7 +141,7 @@ import Testing
 
   @Test func `The members and the hosts' records say which cluster it is`() throws {
     let spec = PlannerInputs().input().spec
-    var survey = ClusterRun.SurveyResult(observed: [:], failures: [])
+    var survey = ClusterSurvey(observed: [:], failures: [])
     #expect(survey.clusterIDs(spec).isEmpty)
     let id = try #require(EtcdID(0xB2))
     survey.askedFromHere["a"] = MemberObservation(

@@ -40,7 +40,7 @@ import Testing
   }
 
   private func check(_ found: CertificateObservation) -> CheckedCertificate {
-    CertificateExamination(
+    FoundCertificate(
       holder: .host, host: "infra1", name: "peer", paths: ("/pki/peer.crt", "/pki/peer.key"), observation: found,
       profile: Self.profile, owner: .root
     ).judged(

@@ -115,7 +115,7 @@ struct ControlPlaneInputs {
     let folders = [layout.kubernetesFolder, layout.pkiFolder, layout.etcdPKIFolder, layout.quorateFolder]
     for path in node.paths + folders { files[path] = "" }
     var answers = ProbeAnswers(files.mapValues { .file(PlannerInputs().seen($0)) })
-    answers.byKey[APIServerSight.id] = .command(status: 0, output: Array(lines.joined(separator: "\n").utf8))
+    answers.byKey[APIServerStatus.id] = .command(status: 0, output: Array(lines.joined(separator: "\n").utf8))
     return ObservedHost(
       name: name, answers: answers, keyFingerprints: [layout.key(.apiserverEtcdClient): node.certificate])
   }

@@ -254,7 +254,7 @@ import Testing
   @Test func `The gate counts only the members that an API server knows and reaches`() throws {
     let members = Inputs(down: ["c"]).plane.members
     func depends(_ lines: String...) throws -> Bool {
-      try #require(APIServerSight((lines + ["end"]).joined(separator: "\n"))).dependsOn("a", among: members)
+      try #require(APIServerStatus((lines + ["end"]).joined(separator: "\n"))).dependsOn("a", among: members)
     }
     #expect(try !depends("flag etcd-servers \(new)"))
     #expect(try depends("flag etcd-servers \(Inputs.urls(1, 8, 9))"))

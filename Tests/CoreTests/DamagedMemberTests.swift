@@ -75,7 +75,7 @@ import Testing
         if host.name != "infra0" { seen.answers.holdData(host.layout) }
         observed[host.name] = seen
       }
-      let survey = ClusterRun.SurveyResult(observed: observed, failures: [])
+      let survey = ClusterSurvey(observed: observed, failures: [])
       // A member that joins again gets new data from the plan anyway.
       var plan = trial.execution.plan
       let joining = HostSteps(host: "infra1", steps: [])

@@ -42,7 +42,6 @@ import Testing
   /// Updates every member, no matter what was found.
   private struct Updating: Operation {
     static let goal = Goal.bootstrap
-    static let stages: [StageKind] = []
     var traits: OperationTraits { OperationTraits() }
 
     func plan(for cluster: PlanInput) -> Plan {
@@ -85,7 +84,7 @@ import Testing
       observed.answers.holdData(host.layout)
       observed.answers.byKey["version"] = .command(status: 0, output: Array("etcd Version: 3.5.16\n".utf8))
       observed.answers.byKey["path"] = .command(status: 0, output: Array("\(used ?? path)\n".utf8))
-      let survey = ClusterRun.SurveyResult(observed: ["a": observed], failures: [])
+      let survey = ClusterSurvey(observed: ["a": observed], failures: [])
 
       let assessment = await run.assessment
       let first = try await PlanPreparation(assessment).inputDespiteSilence(of: survey, for: .bootstrap)

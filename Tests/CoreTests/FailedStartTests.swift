@@ -32,20 +32,20 @@ import Testing
   }
 
   @Test func `Members that are starting or electing are waited for, and those that will not come are not`() {
-    func mayComeRight(_ states: [ObservedClusters.State], without hopeless: Set<String> = [], alarm: Bool = false)
+    func mayRecover(_ states: [ObservedClusters.State], without hopeless: Set<String> = [], alarm: Bool = false)
       -> Bool
     {
       let observation = ObservedClusters(states: states, alarm: alarm).observation
-      return ClusterHealth(observation).mayComeRight(observation, without: hopeless)
+      return ClusterHealth(observation).mayRecover(observation, without: hopeless)
     }
-    #expect(mayComeRight([.unhealthy, .unhealthy, .unhealthy]))
-    #expect(mayComeRight([.unreachable, .unreachable, .unreachable]))
-    #expect(mayComeRight([.healthy, .healthy, .unreachable]))
-    #expect(!mayComeRight([.healthy, .healthy, .healthy]))
-    #expect(!mayComeRight([.healthy, .healthy, .unreachable], without: ["infra2"]))
-    #expect(mayComeRight([.healthy, .unreachable, .unreachable], without: ["infra2"]))
-    #expect(!mayComeRight([.unhealthy, .unreachable, .unreachable], without: ["infra1", "infra2"]))
-    #expect(!mayComeRight([.healthy, .healthy, .unreachable], alarm: true))
+    #expect(mayRecover([.unhealthy, .unhealthy, .unhealthy]))
+    #expect(mayRecover([.unreachable, .unreachable, .unreachable]))
+    #expect(mayRecover([.healthy, .healthy, .unreachable]))
+    #expect(!mayRecover([.healthy, .healthy, .healthy]))
+    #expect(!mayRecover([.healthy, .healthy, .unreachable], without: ["infra2"]))
+    #expect(mayRecover([.healthy, .unreachable, .unreachable], without: ["infra2"]))
+    #expect(!mayRecover([.unhealthy, .unreachable, .unreachable], without: ["infra1", "infra2"]))
+    #expect(!mayRecover([.healthy, .healthy, .unreachable], alarm: true))
   }
 
   @discardableResult

@@ -25,6 +25,16 @@ import Testing
     #expect(asks(.hardening, [quiet, quiet, step, quiet, quiet]) == [true, false, true, true, false])
   }
 
+  @Test func `A gate that stays closed times out after a minute`() async throws {
+    try await TemporaryFolder.with { folder in
+      let time = SimulatedTime()
+      let run = try TrialRun(in: folder, time: time).execution
+      let cutOff = PlanExecution(plan: run.plan, settings: run.settings, sessions: [:], stop: StopSignal())
+      #expect(await cutOff.gateOpens(for: "infra0", GateRule(), .update).verdict == .closed([.membersUnknown]))
+      #expect(time.elapsed == .seconds(60))
+    }
+  }
+
   @Test func `Other stages ask before every turn, because a running member may read their files`() {
     #expect(asks(.update, Array(repeating: Self.awaiting(restarted: false), count: 3)) == [true, true, true])
   }

@@ -25,7 +25,8 @@ import Testing
       /dev/vdb 100000 90784 9216 91% \(mountPoint ?? "")
 
       """
-    answers.byKey[CoreProbes.freeSpace] = .command(status: mountPoint == nil ? 124 : 0, output: Array(table.utf8))
+    answers.byKey[ObservedHost.freeSpaceProbe] = .command(
+      status: mountPoint == nil ? 124 : 0, output: Array(table.utf8))
     return ObservedHost(name: "a", answers: answers)
   }
 
@@ -70,7 +71,7 @@ import Testing
       (settings.spec, settings.plugins.serviceManager) = (spec, Manager())
       var seen = seen(on: "/var/lib/etcd")
       seen.answers.holdData(host.layout)
-      let survey = ClusterRun.SurveyResult(observed: ["a": seen], failures: [])
+      let survey = ClusterSurvey(observed: ["a": seen], failures: [])
       let findings = try await ClusterRun(settings).memberFindings(survey)
       #expect(findings.map(\.what) == ["9 MiB are free on the disk of etcd's data (/var/lib/etcd)"])
     }
@@ -84,7 +85,7 @@ import Testing
   }
 
   @Test func `Empty hosts may be a lost cluster, so a restore is named before an empty cluster`() throws {
-    let survey = ClusterRun.SurveyResult(observed: ["a": ObservedHost(name: "a")], failures: [])
+    let survey = ClusterSurvey(observed: ["a": ObservedHost(name: "a")], failures: [])
     let fix = try #require(survey.notFounded(spec)?.fix)
     #expect(fix.hasPrefix("if it existed before, restore") && fix.contains("new, empty cluster"))
   }

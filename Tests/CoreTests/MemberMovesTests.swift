@@ -195,7 +195,7 @@ import Testing
         ]))
     }
     func findings(_ spec: ClusterSpec) async throws -> [Finding] {
-      let survey = ClusterRun.SurveyResult(observed: observed, failures: [])
+      let survey = ClusterSurvey(observed: observed, failures: [])
       return try await PlanPreparation(ClusterRun.quiet(spec).assessment).input(
         of: survey, for: .renew(RenewalRequest())
       ).findings

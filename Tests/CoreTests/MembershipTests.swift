@@ -400,8 +400,7 @@ import Testing
       text: written.replacing("      startupProbe", with: "    startupProbe"))
     let list = "a=https://10.0.0.1:2380,d=https://10.0.0.4:2380"
     let joined = file.joining((list, list + ",c=https://10.0.0.3:2380"), startSeconds: 1_234)
-    guard case .bytes(let bytes) = joined.content else { return }
-    let text = String(decoding: bytes, as: UTF8.self)
+    let text = String(decoding: try #require(joined.givenBytes), as: UTF8.self)
     #expect(
       text.contains("--initial-cluster=\(list),c=https://10.0.0.3:2380\n") && text.contains("failureThreshold: 124"))
     #expect(file.joining((list, list), startSeconds: 200) == file)

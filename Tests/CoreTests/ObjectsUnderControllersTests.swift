@@ -34,23 +34,22 @@ import Testing
     controller: @escaping @Sendable (inout Values) -> Void = { _ in }
   ) async throws -> Outcome {
     let selection = ObjectSelection(names: names, namespaces: names.isEmpty ? ["shop"] : [])
-    var objects = try await SelectedObjectsTests.selected(selection) { maker in
+    let selected = try await SelectedObjectsTests.selected(selection) { maker in
       for (key, value) in snapshot { try maker.put("/registry/" + key, value) }
     }
     let place = Place()
-    objects.wait = { time in
+    let time = SimulatedTime { time in
       if let store = place.store.withLock({ $0 }) { later(store, time) }
     }
-    let selected = objects
     return try await TemporaryFolder.with { folder in
-      let run = try TrialRun(in: folder, objects: selected)
+      let run = try TrialRun(in: folder, objects: selected, time: time)
       let store = run.member.store
       place.store.withLock { $0 = store }
       for (key, value) in cluster { store[bytes: "/registry/" + key] = value }
       store.react(controller)
       let observation = ObservedClusters(states: [.healthy, .healthy, .healthy]).observation
       var request = RestoreObjectsTests.request(selected, nil)
-      request.present = try await PresentKeys.read(for: request, by: run.execution.assessment, observation)
+      request.present = try await run.presentKeys(for: request, observation)
       var outcome = Outcome(plan: request.plan(for: RestoreObjectsTests.input()), store: store)
       guard !outcome.plan.isRefused,
         case .etcd(.putBack(let keys))? = outcome.plan.stages.last?.hosts.first?.steps.first
@@ -61,7 +60,7 @@ import Testing
       case .again(let why): Issue.record("\(why)")
       case .done(_):
         request.isDone = true
-        request.present = try await PresentKeys.read(for: request, by: run.execution.assessment, observation)
+        request.present = try await run.presentKeys(for: request, observation)
         let after = request.plan(for: RestoreObjectsTests.input())
         #expect(after.isEmpty && after.findings.isEmpty, "\(after.findings)")
       }
@@ -101,10 +100,11 @@ import Testing
       from: snapshot, into: [Self.definition: StoredValue.definitionOfMice],
       controller: { values in
         if values["/registry/serviceaccounts/shop/robot"] == nil { values["/registry/secrets/shop/a-token"] = nil }
-        guard values["/registry/namespaces/shop"] != nil else { return }
-        for key in ["/registry/serviceaccounts/shop/default", "/registry/configmaps/shop/kube-root-ca.crt"]
-        where values[key] == nil {
-          values[key] = StoredValue.object(uid: "new")
+        if values["/registry/namespaces/shop"] != nil {
+          for key in ["/registry/serviceaccounts/shop/default", "/registry/configmaps/shop/kube-root-ca.crt"]
+          where values[key] == nil {
+            values[key] = StoredValue.object(uid: "new")
+          }
         }
       })
     #expect(outcome.failure == nil && outcome.errors == [] && outcome.warnings == [], "\(outcome.plan.findings)")

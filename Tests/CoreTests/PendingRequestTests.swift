@@ -30,6 +30,7 @@ import Testing
   @Test func `Garbage from a host never crashes the reader`() {
     var random = RepeatableNumbers(seed: 11)
     let original = request.json
+    var readable = 0
     for _ in 0..<EveryTest.inputs(5_000) {
       var bytes = original
       for _ in 0..<Int.random(in: 1...4, using: &random) {
@@ -42,8 +43,10 @@ import Testing
         if bytes.isEmpty { bytes = [10] }
       }
       guard let read = PendingRequest(json: bytes) else { continue }
+      readable += 1
       #expect(!read.awaiting.unicodeScalars.contains { $0.value < 32 })
     }
+    #expect(readable > 0)
     #expect(PendingRequest(json: []) == nil)
     #expect(PendingRequest(json: [UInt8](repeating: 32, count: 70_000)) == nil)
   }

@@ -69,3 +69,8 @@ extension ProbeAnswers {
     byKey[layout.walFolder + "/"] = .folder(["0000000000000000-0000000000000000.wal"])
   }
 }
+
+extension DesiredFile {
+  /// Its content, if the plan has it.
+  var givenBytes: [UInt8]? { if case .bytes(let bytes) = content { bytes } else { nil } }
+}

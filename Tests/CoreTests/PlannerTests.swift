@@ -256,14 +256,19 @@ import Testing
     let steps = Planner(old).bootstrap().stages.flatMap(\.hosts).flatMap(\.steps)
     let written = steps.compactMap { step in if case .write(let change) = step { change.file } else { nil } }
     #expect(written.map(\.path) == [path])
-    guard case .bytes(let bytes)? = written.first?.content else { return }
+    let bytes = try #require(written.first?.givenBytes)
     #expect(MemberRecord(json: bytes)?.serviceManager == "s")
   }
 
-  @Test func `A plan for only some of the hosts cannot found a cluster`() {
-    var none = base.input()
-    none.hosts = []
-    #expect(Planner(none).bootstrap().isEmpty)
+  @Test func `No cluster is founded while one of its hosts cannot be surveyed`() async throws {
+    let run = ClusterRun.quiet(base.input().spec)
+    var survey = ClusterSurvey(observed: [:], failures: [])
+    for name in ["a", "b", "c"] { survey.observed[name] = ObservedHost(name: name) }
+    #expect(try await run.plan(.bootstrap, survey: survey).foundsCluster)
+    survey.observed["c"] = nil
+    survey.failures = [.notConnected("c")]
+    let plan = try await run.plan(.bootstrap, survey: survey)
+    #expect(plan.isEmpty && plan.isRefused)
   }
 
   @Test func `A certificate that must be replaced is ordered with the reasons, its key and certificate together`() {

@@ -28,7 +28,7 @@ import Testing
     for host in hosts {
       var seen = ObservedHost(name: host.name, answers: ProbeAnswers())
       seen.hostKeyFingerprint = fingerprint
-      seen.answers.byKey[CoreProbes.machineIDPath] = .file(
+      seen.answers.byKey[ObservedHost.machineIDPath] = .file(
         ObservedFile(kind: .regular, size: 2, content: Array("7\n".utf8)))
       observed[host.name] = seen
     }
@@ -93,7 +93,7 @@ import Testing
     observed.answers.byKey[host.layout.memberRecord] = .file(
       ObservedFile(kind: .regular, size: record.count, content: record))
     if hasData { observed.answers.holdData(host.layout) }
-    let survey = ClusterRun.SurveyResult(observed: ["a": observed], failures: [])
+    let survey = ClusterSurvey(observed: ["a": observed], failures: [])
     let expected = [hasData ? "member.not-running" : "member.data-lost"]
     func relevant(_ findings: [Finding]) -> [String] {
       findings.map(\.code).filter { ["member.not-running", "member.data-lost"].contains($0) }

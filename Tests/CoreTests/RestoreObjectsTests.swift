@@ -122,8 +122,7 @@ import Testing
       run.member.store[Self.key("b")] = "something newer"
       run.member.store["/registry/namespaces/shop"] = "shop"
       let observation = ObservedClusters(states: [.healthy, .healthy, .healthy]).observation
-      let present = try await PresentKeys.read(
-        for: Self.request(objects, nil), by: run.execution.assessment, observation)
+      let present = try await run.presentKeys(for: Self.request(objects, nil), observation)
       #expect(present == PresentKeys(same: [Self.key("a")], changed: [Self.key("b"): 7], needed: Self.namespace))
       #expect(run.member.store.writes.isEmpty)
     }

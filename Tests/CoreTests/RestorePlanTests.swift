@@ -180,7 +180,7 @@ import Testing
     var small = input()
     for index in small.hosts.indices {
       let free = index == 1 ? 200_000 : 9_000_000
-      small.hosts[index].observed.answers.byKey[CoreProbes.freeSpace] = .command(
+      small.hosts[index].observed.answers.byKey[ObservedHost.freeSpaceProbe] = .command(
         status: 0, output: Array("Filesystem 1024-blocks Used Available\n/dev/a 9 9 \(free) 1% /\n".utf8))
     }
     let refused = Planner(small).restore(request())

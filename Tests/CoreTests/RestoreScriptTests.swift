@@ -66,7 +66,7 @@ import Testing
         contents: SnapshotContents(
           hash: 1, revision: 7, keys: 3, size: 4096, members: [], isAuthenticationEnabled: false))
       request.raisesRevision = true
-      let completed = try await request.completed(by: run, &input)
+      let completed = try await request.completed(by: await run.assessment, &input)
       let settled = try #require(completed as? RestoreRequest)
       #expect(settled.bumpRevision == (canRaise ? RestoreRequest.usualBump : nil))
       #expect(settled.cannotRaise == (canRaise ? [] : ["a", "b", "c"].map { "etcdutl 3.6 on \($0)" }))

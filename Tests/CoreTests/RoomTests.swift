@@ -23,7 +23,7 @@ import Testing
         input.hosts[index].pairs[pair].renewal = ["expires soon"]
       }
     }
-    input.hosts[1].observed.answers.byKey[CoreProbes.freeSpace] = free(files: files, data: data)
+    input.hosts[1].observed.answers.byKey[ObservedHost.freeSpaceProbe] = free(files: files, data: data)
     return input
   }
 
@@ -60,7 +60,7 @@ import Testing
   @Test func `Space that a first run's own log took does not end the run with an error`() {
     let spec = PlannerInputs().input().spec
     var seen = ObservedHost(name: "a")
-    seen.answers.byKey[CoreProbes.freeSpace] = free(files: 1 << 20, data: 400 << 10)
+    seen.answers.byKey[ObservedHost.freeSpaceProbe] = free(files: 1 << 20, data: 400 << 10)
     let identity = ClusterIdentity(spec: spec, records: [:], newToken: "t")
     let found = Preflight(spec: spec, observed: ["a": seen], identity: identity).findings
     #expect(found.filter { $0.code == "host.disk" }.map(\.severity) == [.warning])

@@ -194,7 +194,7 @@ import Testing
     }
     let run = ClusterRun.quiet(spec, others: others.map(make))
     return try await PlanPreparation(run.assessment).input(
-      of: ClusterRun.SurveyResult(observed: observed, failures: []), for: request)
+      of: ClusterSurvey(observed: observed, failures: []), for: request)
   }
 
   @Test func `The first host is not removed while it has the key of the next CA`() async throws {

@@ -19,14 +19,12 @@ import Testing
       bytes.withUnsafeBytes { reader.take($0) }
       _ = try reader.finish()
       let pages = try reader.keyPages()
-      var selected = try await ObjectCollector.select(selection) { empty in
+      return try await ObjectCollector.select(selection) { empty in
         var revisions = SnapshotRevisions(pages)
         var collector = empty
         do { try bytes.withUnsafeBytes { try revisions.take($0) { collector.add($0) } } } catch { Issue.record(error) }
         return collector
       }
-      selected.wait = { _ in }
-      return selected
     }
   }
 

@@ -20,8 +20,8 @@ import Testing
   private func survey(
     _ clusters: ObservedClusters = ObservedClusters(states: [.unhealthy, .unreachable, .unreachable]),
     withData: Set<String> = ["infra0"]
-  ) -> ClusterRun.SurveyResult {
-    var survey = ClusterRun.SurveyResult(observed: [:], failures: [])
+  ) -> ClusterSurvey {
+    var survey = ClusterSurvey(observed: [:], failures: [])
     for host in hosts {
       var answers = ProbeAnswers()
       if withData.contains(host.name) { answers.holdData(host.layout) }
@@ -32,7 +32,7 @@ import Testing
   }
 
   private func refusal(
-    _ survey: ClusterRun.SurveyResult, from host: String = "infra0", snapshot: String? = nil
+    _ survey: ClusterSurvey, from host: String = "infra0", snapshot: String? = nil
   ) -> RunFailure? {
     survey.refusal(toRescue: spec, from: host) { _ in snapshot }
   }

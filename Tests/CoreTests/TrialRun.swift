@@ -15,9 +15,10 @@ struct TrialRun {
   ///   - source: The source of a restore.
   ///   - objects: The objects that are put back.
   ///   - programs: A folder that the hosts search first for programs.
+  ///   - time: The run's clock.
   init(
     in folder: TemporaryFolder, lockedBy holder: String = "ann", isCutOff: Bool = false, source: SnapshotSource? = nil,
-    objects: SelectedObjects? = nil, programs: String? = nil
+    objects: SelectedObjects? = nil, programs: String? = nil, time: SimulatedTime = SimulatedTime()
   ) throws {
     let hosts = (0...2).map {
       HostSpec(name: "infra\($0)", address: .loopbackV4, root: "\(folder.path)/infra\($0)")
@@ -41,18 +42,26 @@ struct TrialRun {
     let spec = ClusterSpec(
       name: "prod", kubernetesVersion: Version(1, 20, 2), hosts: hosts, transport: PluginChoice("t"),
       issuer: PluginChoice("i"), serviceManager: PluginChoice("s"), manifestWriter: PluginChoice("m"))
-    var settings = ClusterRun.Settings(
+    var settings = RunSettings(
       spec: spec,
       plugins: PluginSet(
         transport: ShellTransport(), issuer: NoPlugin(), serviceManager: NoPlugin(), manifestWriter: NoPlugin()),
       toolkit: NoPlugin(), etcdClients: { _, _, _ in member }, wallClock: { 0 }, holder: "ann")
     settings.snapshotSource = source
-    settings.selectedObjects = objects
+    settings.clock = time.clock
     let plan = Plan(
       goal: .bootstrap, spec: spec, token: "t0", madeAt: Instant(secondsSinceEpoch: 0), authority: .new, stages: [],
       findings: [], alreadyRight: [:])
     self.member = member
-    execution = PlanExecution(plan: plan, settings: settings, sessions: sessions, stop: StopSignal())
+    execution = PlanExecution(
+      plan: plan, settings: settings, sessions: sessions, stop: StopSignal(), selectedObjects: objects)
+  }
+
+  /// What the cluster has at the keys that a request wants back.
+  func presentKeys(for request: RestoreObjects, _ observation: ClusterObservation) async throws -> PresentKeys? {
+    guard let values = execution.selectedObjects else { return nil }
+    return try await PresentKeys.read(
+      request.objects, under: request.prefix, comparingWith: values, by: execution.assessment, observation)
   }
 }
 

@@ -11,7 +11,7 @@ import Testing
         HostSpec(name: "infra\($0)", address: IPAddress("10.0.0.\($0 + 1)") ?? .loopbackV4)
       }, transport: PluginChoice("t"), issuer: PluginChoice("i"), serviceManager: PluginChoice("s"),
       manifestWriter: PluginChoice("m"))
-    var survey = ClusterRun.SurveyResult(observed: [:], failures: [])
+    var survey = ClusterSurvey(observed: [:], failures: [])
     for member in ObservedClusters(states: [.healthy, .healthy, .healthy]).observation.members.prefix(hosts) {
       survey.askedFromHere[member.host] = member
     }

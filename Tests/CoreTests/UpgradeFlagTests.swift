@@ -24,7 +24,7 @@ import Testing
         ]))
     }
     return try await ClusterRun.quiet(spec).plan(
-      .upgrade(UpgradeRequest(etcd: etcd)), survey: ClusterRun.SurveyResult(observed: observed, failures: []))
+      .upgrade(UpgradeRequest(etcd: etcd)), survey: ClusterSurvey(observed: observed, failures: []))
   }
 
   @Test func `A flag that the new etcd no longer knows is named, and no member is touched`() async throws {

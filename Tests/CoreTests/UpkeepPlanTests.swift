@@ -62,7 +62,7 @@ import Testing
   @Test func `A member whose disk has no room for the new file is not defragmented`() {
     var full = input()
     for (index, free) in [1_000_000, 2_000_000, 2_000_000].enumerated() {
-      full.hosts[index].observed.answers.byKey[CoreProbes.freeSpace] = .command(
+      full.hosts[index].observed.answers.byKey[ObservedHost.freeSpaceProbe] = .command(
         status: 0, output: Array("Filesystem 1024-blocks Used Available\n/dev/a 9 9 \(free) 1% /\n".utf8))
     }
     let plan = Planner(full).defragment([], compacting: false)
@@ -102,13 +102,14 @@ import Testing
       one.hosts[index].observed.answers.byKey[path] = .file(base.seen("    - --quota-backend-bytes=\(value)\n"))
     }
     #expect(errors(Planner(one).disarm()).contains("alarm.cause-stands") == isFull)
-    guard let number = Int64(value) else { return }
-    for index in one.hosts.indices {
-      let path = one.hosts[index].host.layout.staticPodManifest
-      one.hosts[index].observed.answers.byKey[path] = .file(base.seen("    - --quota-backend-bytes=1\n"))
-      one.observation.members[index].status?.databaseQuota = number
+    if let number = Int64(value) {
+      for index in one.hosts.indices {
+        let path = one.hosts[index].host.layout.staticPodManifest
+        one.hosts[index].observed.answers.byKey[path] = .file(base.seen("    - --quota-backend-bytes=1\n"))
+        one.observation.members[index].status?.databaseQuota = number
+      }
+      #expect(errors(Planner(one).disarm()).contains("alarm.cause-stands") == isFull)
     }
-    #expect(errors(Planner(one).disarm()).contains("alarm.cause-stands") == isFull)
   }
 
   @Test func `A quota above 8 GiB is proposed with etcd's advice against it`() {

@@ -1,5 +1,5 @@
 import Foundation
-import QuorateCore
+import QuorateKubeadm
 import Testing
 
 /// Real clusters of the etcd releases that you have. `QUORATE_ETCD_RELEASES` names their folders, oldest first, with colons

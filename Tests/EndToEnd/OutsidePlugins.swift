@@ -1,6 +1,6 @@
 import Foundation
-import QuorateBundle
-import QuorateCore
+import QuorateBundledPlugins
+import QuorateContracts
 
 /// The bundled plugins, loaded from outside: libraries and manifests in a user's `plugins.d`. They take precedence
 /// over the plugins that are linked in.

@@ -1,5 +1,5 @@
 import Foundation
-import QuorateCore
+import QuorateKubeadm
 import Testing
 
 /// Upgrades through several releases of etcd, with the real programs: this machine's 3.4, the 3.5 in

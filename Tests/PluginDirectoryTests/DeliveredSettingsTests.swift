@@ -1,4 +1,4 @@
-import QuorateCore
+import QuoratePlan
 import QuoratePluginDirectory
 import Testing
 

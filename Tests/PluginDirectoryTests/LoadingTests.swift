@@ -1,5 +1,5 @@
 import Foundation
-import QuorateCore
+import QuoratePlan
 import QuoratePluginHost
 import QuoratePluginMessages
 import QuorateTesting

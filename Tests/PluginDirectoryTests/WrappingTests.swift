@@ -1,6 +1,6 @@
 import Foundation
 import OpenSSLIssuer
-import QuorateCore
+import QuoratePlan
 import QuoratePKI
 import QuoratePluginDirectory
 import QuorateTesting

@@ -1,4 +1,4 @@
-import QuorateCore
+import QuoratePlan
 
 @testable import QuorateProvisioning
 

@@ -1,5 +1,5 @@
 import Foundation
-import QuorateCore
+import QuoratePlan
 import QuorateTesting
 
 @testable import QuorateProvisioning

@@ -26,7 +26,10 @@ let package = Package(
     .target(
       name: "QuorateEtcdAPI", dependencies: ["QuorateContracts"], path: "Sources/EtcdAPI", swiftSettings: settings),
     .target(
-      name: "QuorateCore", dependencies: ["QuorateContracts", "QuorateKubeadm", "QuorateEtcdAPI"], path: "Sources/Core",
+      name: "QuoratePlan", dependencies: ["QuorateContracts", "QuorateKubeadm", "QuorateEtcdAPI"], path: "Sources/Plan",
+      swiftSettings: settings),
+    .target(
+      name: "QuorateCore", dependencies: ["QuoratePlan"], path: "Sources/Core",
       resources: ["Host/program.sh", "Host/restore.sh", "ControlPlane/control-plane.sh"].map { .embedInCode($0) },
       swiftSettings: settings),
     .target(

@@ -1,4 +1,4 @@
-public import QuorateCore
+public import QuoratePlan
 
 /// A host whose etcd is to be adopted, as far as it was seen: by two looks, since what the second one asks for is what the
 /// first one told.
@@ -45,7 +45,7 @@ public struct AdoptableHost: Sendable {
     kubelet = answers.version(of: .kubelet, Self.kubeletID)
     kubeadm = HostKubeadm.version(in: answers)
     manifest = answers.file(login.layout.staticPodManifest).text
-    isStacked = !StackedMembers([login], [login.name: seen]).isEmpty
+    isStacked = seen.hasStackedMember(login)
     record = seen.record(login.layout)
   }
 

@@ -1,4 +1,4 @@
-internal import QuorateCore
+internal import QuoratePlan
 
 /// What is written about each member, and about all.
 extension AdoptedInventory {
@@ -104,7 +104,7 @@ extension AdoptedInventory {
     } else {
       entry.user = hosts.first?.login.endpoint.user
     }
-    // The others dial that name until they have the address, and clients may go on using theirs.
+    // The others dial that name until they have the address, and clients may keep using theirs.
     if url.address == nil { entry.peerSANs = [url.host] }
     entry.serverSANs = client.flatMap { $0.address == nil ? [$0.host] : nil } ?? []
     guard let host, let etcd = host.etcd else { return entry }

@@ -1,4 +1,4 @@
-public import QuorateCore
+public import QuoratePlan
 
 /// Makes an inventory of the members that run on hosts.
 public struct AdoptedInventory {
@@ -82,7 +82,8 @@ public struct AdoptedInventory {
     }
     if host.isStacked {
       add(
-        .warning, "stacked", host: name, "the host is a control-plane node with kubeadm's own (stacked) etcd",
+        .warning, FindingCode.adoptStacked.name, host: name,
+        "the host is a control-plane node with kubeadm's own (stacked) etcd",
         why: "kubeadm manages that member, so Quorate changes nothing there",
         fix: "use the file for quorate status, quorate health and quorate snapshot save")
     }

@@ -1,4 +1,4 @@
-internal import QuorateCore
+internal import QuoratePlan
 internal import QuorateReading
 
 /// The file that etcd reads with `--config-file`, as the flags that say the same. With such a file, etcd ignores its

@@ -1,4 +1,4 @@
-internal import QuorateCore
+internal import QuoratePlan
 
 /// The etcd that a host runs, whatever started it: its flags, and what runs it.
 public struct RunningEtcd: Sendable, Hashable {

@@ -1,4 +1,4 @@
-internal import QuorateCore
+internal import QuoratePlan
 
 /// What a cluster was before Quorate took it over.
 extension SpecAssembly {

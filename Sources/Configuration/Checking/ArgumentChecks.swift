@@ -1,4 +1,4 @@
-internal import QuorateCore
+internal import QuoratePlan
 
 /// Extra arguments for etcd.
 extension SpecAssembly {

@@ -1,4 +1,4 @@
-internal import QuorateCore
+internal import QuoratePlan
 
 /// The certificate authority and the certificates' validity.
 extension SpecAssembly {

@@ -1,4 +1,4 @@
-internal import QuorateCore
+internal import QuoratePlan
 
 /// How old backups may be.
 extension SpecAssembly {

@@ -1,4 +1,4 @@
-internal import QuorateCore
+internal import QuoratePlan
 
 /// A host as far as it could be read.
 struct HostDraft {

@@ -1,4 +1,4 @@
-internal import QuorateCore
+internal import QuoratePlan
 
 /// The source of programs that hosts lack.
 extension SpecAssembly {

@@ -1,9 +1,9 @@
-internal import QuorateCore
+internal import QuoratePlan
 
 /// What must hold among the hosts: their number, and that each is a machine of its own.
 extension SpecAssembly {
   mutating func check(_ hosts: [HostDraft], allowEven: Bool, isListed: Bool) {
-    // One `- ` too many makes two entries of a host, each without a key that it needs, which is told at its place.
+    // One `- ` too many makes two entries of a host, each without a key that it needs, which is reported at its place.
     let isSplit = zip(hosts, hosts.dropFirst()).contains { $0.address == nil && $1.name == nil && $1.address != nil }
     if isListed, !isSplit { checkNumber(hosts.count, allowEven: allowEven) }
     let alike = checkAddresses(hosts)
@@ -18,7 +18,7 @@ extension SpecAssembly {
       let isEven = count.isMultiple(of: 2) && !allowEven
       findings.add(
         Finding(
-          isEven ? .error : .warning, code: isEven ? "config.hosts.even" : "config.hosts.added",
+          isEven ? .error : .warning, code: isEven ? FindingCode.configHostsEven.rawValue : "config.hosts.added",
           position: added.position,
           what: isEven
             ? "the cluster has an even number of members: \(count)" : "\(added.sentence), which makes \(count) members",
@@ -40,14 +40,15 @@ extension SpecAssembly {
         fix: "use three hosts for anything that must last")
     case _ where count.isMultiple(of: 2) && !allowEven:
       findings.error(
-        "hosts.even", at: place, "the cluster has an even number of members: \(count)",
+        FindingCode.configHostsEven.name, at: place, "the cluster has an even number of members: \(count)",
         why: count == 2
           ? "if either of the two fails, the cluster stops, so it is less safe than a single member"
           : "\(count) members survive the loss of \((count - 1) / 2), as \(count - 1) do, and more must agree",
         fix: "add or remove a host, or set `spec.allowEvenMembers: true`")
     case 2:
       findings.warning(
-        "hosts.even", at: place, "the cluster has two members", why: "if either fails, the cluster stops",
+        FindingCode.configHostsEven.name, at: place, "the cluster has two members",
+        why: "if either fails, the cluster stops",
         fix: "use three hosts for anything that must last")
     case 8...:
       findings.warning(
@@ -58,7 +59,7 @@ extension SpecAssembly {
     }
   }
 
-  /// Hosts whose address and ports are all the same as an earlier one's: one mistake, told once.
+  /// Hosts whose address and ports are all the same as an earlier one's: one mistake, reported once.
   private mutating func checkAddresses(_ hosts: [HostDraft]) -> Set<Int> {
     struct Listener: Hashable {
       var address: IPAddress
@@ -131,12 +132,13 @@ extension SpecAssembly {
     }
   }
 
-  /// A host's login address; the transport `local` reaches this machine, whatever the addresses.
+  /// Where the transport logs in to reach a host; nil if the transport does not say.
   private func login(of host: HostDraft) -> (host: String, port: UInt16)? {
-    let transport = value["spec"]["transport"]["plugin"].string
-    if transport == "local" { return ("", 0) }
-    // How another one comes from a login to a machine is its own matter.
-    guard transport.map(["ssh", "openssh"].contains) ?? true else { return nil }
+    if let name = value["spec"]["transport"]["plugin"].string {
+      let transports = schema.plugins(of: .transport)
+      if transports.plugin(name, has: .runsOnThisMachine) { return ("", 0) }
+      guard transports.plugin(name, has: .logsInAtEndpoint) else { return nil }
+    }
     return host.endpoint.map { (IPAddress($0.host)?.description ?? $0.host.lowercased(), $0.port) }
   }
 

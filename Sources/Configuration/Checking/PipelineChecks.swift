@@ -1,4 +1,4 @@
-internal import QuorateCore
+internal import QuoratePlan
 
 /// Pipelines: their parts, in the goal's order.
 extension SpecAssembly {
@@ -98,7 +98,7 @@ extension SpecAssembly {
     }
   }
 
-  /// The survey and the look at the end are of the whole cluster.
+  /// The survey and the final check cover the whole cluster.
   private mutating func plain(_ part: Pipeline.Part, _ content: SettingsValue, at path: String) -> Pipeline.Part {
     for key in content.object?.keys.sorted() ?? [] where key != "stage" {
       findings.error(

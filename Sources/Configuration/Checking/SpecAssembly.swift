@@ -1,4 +1,4 @@
-internal import QuorateCore
+internal import QuoratePlan
 
 /// Makes a ``ClusterSpec`` of decoded settings, and checks what no single value shows.
 struct SpecAssembly {
@@ -51,7 +51,9 @@ struct SpecAssembly {
       let issuer = plugins[.certIssuer], let serviceManager = plugins[.serviceManager],
       let manifestWriter = plugins[.manifestWriter]
     else { return nil }
-    if var finding = version.flatMap(KubernetesRelease.init)?.evidenceFinding, manifestWriter.plugin != "kubeadm" {
+    if var finding = version.flatMap(KubernetesRelease.init)?.evidenceFinding,
+      !schema.plugins(of: .manifestWriter).plugin(manifestWriter.plugin, has: .runsKubeadm)
+    {
       finding.position = place("spec.kubernetesVersion")
       findings.add(finding)
     }
@@ -92,7 +94,8 @@ struct SpecAssembly {
         }
         let known = schema.plugins(of: kind).map { "`\($0.id)`" }.joined(separator: ", ")
         findings.error(
-          "unknown-plugin", at: place("spec"), "`\(path)` is missing, and its default `\(name)` is not known here",
+          FindingCode.configUnknownPlugin.name, at: place("spec"),
+          "`\(path)` is missing, and its default `\(name)` is not known here",
           fix: known.isEmpty ? "install a plugin: none is known" : "choose one of \(known)")
         return nil
       }

@@ -1,4 +1,4 @@
-internal import QuorateCore
+internal import QuoratePlan
 
 /// The hosts that an environment has besides those of the file it is laid over.
 struct AddedHosts {

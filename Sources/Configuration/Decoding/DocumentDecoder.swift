@@ -1,4 +1,4 @@
-internal import QuorateCore
+internal import QuoratePlan
 
 /// Decodes a document: the file as it is written, and the file with an environment laid over it.
 struct DocumentDecoder {

@@ -1,4 +1,4 @@
-internal import QuorateCore
+internal import QuoratePlan
 
 /// A text of the document as it is checked: with what it takes from elsewhere in it.
 struct ScalarText {

@@ -1,4 +1,4 @@
-internal import QuorateCore
+internal import QuoratePlan
 
 /// Lays one part of a document over another. Each value keeps the place where it is written.
 ///
@@ -28,7 +28,7 @@ enum Overlay {
     }
   }
 
-  /// What no schema describes: its mappings are merged all the same.
+  /// What no schema describes: its mappings are merged anyway.
   private static let free = SchemaType.scalar(form: TextForm.text)
 
   private static func merge(

@@ -1,4 +1,4 @@
-internal import QuorateCore
+internal import QuoratePlan
 
 extension SettingsDecoder {
   /// Decodes text, a number, a truth value or a length of time.

@@ -1,4 +1,4 @@
-internal import QuorateCore
+internal import QuoratePlan
 
 /// Finds where in the document a key is known.
 enum SchemaIndex {

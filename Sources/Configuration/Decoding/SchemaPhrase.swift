@@ -1,4 +1,4 @@
-public import QuorateCore
+public import QuoratePlan
 
 extension SchemaType {
   /// The allowed values in a few words, as the reference page has them.

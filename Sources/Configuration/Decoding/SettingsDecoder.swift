@@ -1,4 +1,4 @@
-internal import QuorateCore
+internal import QuoratePlan
 
 /// Turns nodes into settings, by the schema. Every fault becomes a finding, and faulty parts are left out of the
 /// result.
@@ -99,7 +99,7 @@ struct SettingsDecoder {
       isSecret = isSecretAround
     }
     if mode == .whole {
-      // A key that is only misspelt is not told to be missing as well.
+      // A key that is only misspelt is not also reported as missing.
       for key in object.keys where key.isRequired && !meant.contains(key.name) && (node[key.name]?.value.isNull ?? true)
       {
         missing(key, of: node, at: path, place: place)
@@ -339,7 +339,7 @@ struct SettingsDecoder {
     let why = other.map { "`\($0.id)` is \($0.kind.phrase), for `spec.\($0.kind.key)`" } ?? ""
     let near = NearestName.find(name, among: known).map { "did you mean `\($0)`? " } ?? ""
     findings.error(
-      "unknown-plugin", at: place, "there is no \(kind.noun) \(shown(name))", why: why,
+      FindingCode.configUnknownPlugin.name, at: place, "there is no \(kind.noun) \(shown(name))", why: why,
       fix: "\(near)\(list)")
   }
 

@@ -1,4 +1,4 @@
-package import QuorateCore
+package import QuoratePlan
 
 /// Control-plane nodes added to a configuration's text, which leaves everything else as it is, comments too.
 ///

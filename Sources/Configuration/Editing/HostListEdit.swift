@@ -1,4 +1,4 @@
-public import QuorateCore
+public import QuoratePlan
 
 /// A change of the list of hosts in a configuration's text, which leaves everything else as it is, comments too.
 ///

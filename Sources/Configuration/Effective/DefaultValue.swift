@@ -1,7 +1,7 @@
-public import QuorateCore
+public import QuoratePlan
 
 extension SettingsValue {
-  /// The value that a default's text means; nil: the text describes the default in words, for people.
+  /// The value that a default's text means; nil: the text describes the default in words, for display.
   ///
   /// - Parameters:
   ///   - text: ``QuorateCore/SchemaKey/defaultText``.

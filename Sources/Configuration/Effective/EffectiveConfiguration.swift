@@ -1,4 +1,4 @@
-public import QuorateCore
+public import QuoratePlan
 
 /// The configuration in effect: the file with an environment applied, references resolved and defaults filled in,
 /// each value with its source. It contains no secret.
@@ -19,7 +19,7 @@ public struct EffectiveConfiguration: Sendable {
     case known(SettingsValue, yaml: String)
     /// A secret, as YAML refers to it.
     case secret(yaml: String)
-    /// The value is decided later or elsewhere; described in words, for people.
+    /// The value is decided later or elsewhere; described in words, for display.
     case described(String)
   }
 

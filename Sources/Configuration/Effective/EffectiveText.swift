@@ -1,4 +1,4 @@
-internal import QuorateCore
+internal import QuoratePlan
 
 /// Writes the effective configuration as YAML, with origins as comments in one column.
 struct EffectiveText {

@@ -1,4 +1,4 @@
-internal import QuorateCore
+internal import QuoratePlan
 
 /// Combines decoded settings with the schema: the written values, and the defaults of the others.
 struct EffectiveTree {

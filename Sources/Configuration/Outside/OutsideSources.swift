@@ -1,5 +1,5 @@
 internal import Glibc
-public import QuorateCore
+public import QuoratePlan
 
 /// The sources of values from outside a configuration. A test or an embedding program can give others.
 public struct OutsideSources: Sendable {

@@ -1,4 +1,4 @@
-internal import QuorateCore
+internal import QuoratePlan
 
 /// The outside values for one reading of a configuration. Each is read once, so two keys that name the same variable
 /// or pipe get the same value.

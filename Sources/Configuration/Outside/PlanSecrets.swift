@@ -1,4 +1,4 @@
-public import QuorateCore
+public import QuoratePlan
 
 extension ConfigurationLoader {
   /// Reads the secrets of a plan that was decoded without them: those of its specification, and of the plugins that

@@ -1,4 +1,4 @@
-public import QuorateCore
+public import QuoratePlan
 
 /// The source of a value in the merged configuration.
 public struct ValueOrigin: Sendable, Hashable {

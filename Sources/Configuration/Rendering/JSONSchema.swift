@@ -1,4 +1,4 @@
-internal import QuorateCore
+internal import QuoratePlan
 
 extension ConfigurationSchema {
   /// The document's JSON Schema (draft 2020-12), for editors and other programs; it ends with a line end.

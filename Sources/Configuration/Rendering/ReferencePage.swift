@@ -1,4 +1,4 @@
-internal import QuorateCore
+internal import QuoratePlan
 
 extension ConfigurationSchema {
   /// The reference page of the configuration, Markdown; it ends with a line end.

@@ -1,4 +1,4 @@
-internal import QuorateCore
+internal import QuoratePlan
 
 /// Writes single values as YAML that reads back as the same.
 enum YAMLText {

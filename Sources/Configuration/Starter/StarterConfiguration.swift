@@ -1,4 +1,4 @@
-public import QuorateCore
+public import QuoratePlan
 
 /// Writes a first configuration, for `quorate init infra0=10.0.0.6 infra1=10.0.0.7 infra2=10.0.0.8 --user ubuntu`, or for
 /// the hosts of an ``Inventory``.
@@ -46,7 +46,7 @@ public struct StarterConfiguration: Sendable {
   public func make(checkedBy loader: ConfigurationLoader) -> Outcome {
     var findings = FindingCollector()
     for finding in inventory?.findings ?? [] { findings.add(finding) }
-    // An inventory that could not be read has told why it has no hosts.
+    // An inventory that could not be read has already reported why it has no hosts.
     let entries = inventory.map(\.hosts) ?? parse(&findings)
     if let user, let fault = TextCheck.fault(in: user, form: TextForm.loginName) {
       report(fault, "the user", user, &findings)

@@ -1,4 +1,4 @@
-internal import QuorateCore
+internal import QuoratePlan
 
 /// The text of a first configuration.
 struct StarterText {

@@ -20,7 +20,7 @@ package struct PartialFile: Sendable {
     self.path = path
     for path in [path] + (record.map { [$0] } ?? []) where access(path, F_OK) == 0 {
       throw RunFailure(
-        code: "snapshot.exists", what: "\(path) exists", why: "a snapshot is never written over another file",
+        code: .snapshotExists, what: "\(path) exists", why: "a snapshot is never written over another file",
         fix: "choose another name, or move it away")
     }
     let partial = path + Self.suffix
@@ -42,7 +42,7 @@ package struct PartialFile: Sendable {
         else {
           close(descriptor)
           throw RunFailure(
-            code: "snapshot.file", what: "cannot write \(partial)", why: "it is not a file that belongs to this user",
+            code: .snapshotFile, what: "cannot write \(partial)", why: "it is not a file that belongs to this user",
             fix: "remove it, or choose another name")
         }
         self.descriptor = descriptor
@@ -105,7 +105,7 @@ package struct PartialFile: Sendable {
 
   private static func failure(_ what: String) -> RunFailure {
     RunFailure(
-      code: "snapshot.file", what: what, why: String(cString: strerror(errno)),
+      code: .snapshotFile, what: what, why: String(cString: strerror(errno)),
       fix: "check the path, the space there, and who may write there")
   }
 }

@@ -3,6 +3,9 @@
 /// A service manager lists them in ``ServiceReply/needs``, with what the host has. If the user allows it, Quorate
 /// installs what is missing. Otherwise the findings of the service manager say what to install.
 public struct HostNeed: Sendable, Codable, Hashable {
+  /// How a fix proposes that Quorate install what is missing. Commands that take `--install` themselves replace it.
+  package static let installAdvice = "run quorate apply --install"
+
   /// What is needed.
   public enum Kind: Sendable, Codable, Hashable {
     /// A program, by the name that it is started with: `kubelet`.

@@ -32,7 +32,7 @@ extension ClusterAssessment {
 
   /// The causes that waiting does not change, by host: a missing mount, lost data, a pause, a closed peer port.
   func standingCauses(
-    _ survey: ClusterRun.SurveyResult, _ observation: ClusterObservation, _ services: [String: ServiceReply]
+    _ survey: ClusterSurvey, _ observation: ClusterObservation, _ services: [String: ServiceReply]
   ) async -> [String: Finding] {
     var causes: [String: Finding] = [:]
     var running: Set<String> = []

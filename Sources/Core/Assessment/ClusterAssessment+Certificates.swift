@@ -1,20 +1,20 @@
 extension ClusterAssessment {
-  /// Looks at every certificate: on the hosts, which were surveyed; on control-plane nodes; on the operator's machine.
-  /// Members are asked for the certificates that they show, each by a handshake of its own through the transport.
+  /// Checks every certificate: on the hosts, which were surveyed; on control-plane nodes; on the operator's machine.
+  /// The certificates that members present are read from one handshake each, through the transport.
   func checkCertificates(
-    _ survey: ClusterRun.SurveyResult, nodes: [HostSpec], exported: [String], thresholds: CertificateCheck.Thresholds?
+    _ survey: ClusterSurvey, nodes: [HostSpec], exported: [String], thresholds: CertificateCheck.Thresholds?
   ) async throws -> CertificateCheck {
     let spec = settings.spec
     let now = Instant(secondsSinceEpoch: Int64(settings.wallClock()))
     let authority = AuthorityResolution(
       spec: spec, observed: survey.observed, brought: try broughtCertificate(), toolkit: settings.toolkit, now: now)
-    let terms = CertificateExamination.Terms(
+    let terms = FoundCertificate.Terms(
       thresholds: thresholds ?? .init(validitySeconds: spec.certificates.validitySeconds), now: now,
       authority: authority.parsed, remedy: remedy)
-    let examining = CertificateExamining(
+    let finder = CertificateFinder(
       settings: settings, authority: authority.plan.certificate,
       isAuthorityKeyMissing: spec.authority.keyAt == .firstHost && authority.plan.isKeyMissing,
-      sights: PeerSight(hosts: spec.hosts, observed: survey.observed))
+      peerSources: PeerSourceAddresses(hosts: spec.hosts, observed: survey.observed))
     async let served = served(survey)
     async let nodesSeen = observeNodes(nodes, filesOnly: true)
     let (shown, seen) = (await served, await nodesSeen)
@@ -23,12 +23,12 @@ extension ClusterAssessment {
       guard let observed = survey.observed[host.name] else { continue }
       let context = context(of: host, token: nil, phase: .existing)
       let service = try await settings.plugins.serviceManager.service(for: context, answers: observed.answers)
-      certificates += examining.host(context, observed, service, shown[host.name] ?? [:]).map { $0.judged(by: terms) }
+      certificates += finder.host(context, observed, service, shown[host.name] ?? [:]).map { $0.judged(by: terms) }
     }
-    certificates += try examining.operatorFiles(exported: exported).map { $0.judged(by: terms) }
+    certificates += try finder.operatorFiles(exported: exported).map { $0.judged(by: terms) }
     for node in nodes {
       guard let observed = seen[node.name] else { continue }
-      certificates += examining.node(node, observed).map { $0.judged(by: terms) }
+      certificates += finder.node(node, observed).map { $0.judged(by: terms) }
     }
     return CertificateCheck(
       checkedAt: now, authority: authority.parsed, certificates: certificates,
@@ -55,7 +55,7 @@ extension ClusterAssessment {
 
   /// What members show, by host and role; a host that did not answer is not asked.
   private func served(
-    _ survey: ClusterRun.SurveyResult
+    _ survey: ClusterSurvey
   ) async -> [String: [CertificateRole: (endpoint: NetworkEndpoint, shown: Result<ServedCertificate, RunFailure>)]] {
     let hosts = settings.spec.hosts.filter { survey.observed[$0.name] != nil }
     let access = MemberAccess(makeClient: settings.etcdClients)
@@ -73,7 +73,7 @@ extension ClusterAssessment {
     return shown
   }
 
-  /// Looks at control-plane nodes, those that are connected.
+  /// Surveys the connected control-plane nodes.
   func observeNodes(_ nodes: [HostSpec], filesOnly: Bool = false) async -> [String: ObservedHost] {
     var observed: [String: ObservedHost] = [:]
     for case .success(let node) in await lookAtNodes(nodes, filesOnly: filesOnly) { observed[node.name] = node }

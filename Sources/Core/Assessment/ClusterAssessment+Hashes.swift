@@ -57,7 +57,7 @@ extension ClusterAssessment {
       seen.allSatisfy({ $0.hasStoredHash && $0.revision == revision })
     else { return nil }
     guard let doubt = seen.compactMap(\.doubt).max() else { return revision }
-    guard (try? await Task.sleep(for: doubt)) != nil, await compactions(on: hosts) == seen else { return nil }
+    guard await settings.clock.pause(doubt), await compactions(on: hosts) == seen else { return nil }
     return revision
   }
 

@@ -1,36 +1,25 @@
-/// A last look at a cluster: whether its members serve, and why those do not that do not.
-public struct HealthLook: Sendable {
-  /// What the members answered last.
-  public var observation: ClusterObservation
-  /// What it amounts to.
-  public var health: ClusterHealth
-  /// Whether members were waited for: what a survey saw before may be out of date.
-  public var hasWaited = false
-}
-
 extension ClusterAssessment {
-  /// Judges the cluster that a survey saw. A cluster that is well costs nothing more.
+  /// Judges the cluster that a survey saw. A healthy cluster needs no further request.
   ///
-  /// Members that may only be starting or electing are asked again every second until all is well or the patience is over. One
+  /// Members that may only be starting or electing are polled every second until they are healthy or the wait times out. One
   /// that says that it will not come up is not waited for, and its host is asked why.
   ///
   /// - Parameters:
   ///   - observation: The members among it, if more is known of them than the survey saw; nil: they are taken from it.
-  ///   - patience: How long members are waited for at most.
+  ///   - patience: The timeout for that wait.
   func health(
-    in survey: ClusterRun.SurveyResult, _ observation: ClusterObservation?, patience: Duration
-  ) async -> HealthLook {
+    in survey: ClusterSurvey, _ observation: ClusterObservation?, patience: Duration
+  ) async -> HealthCheckResult {
     let observation = observation ?? survey.cluster(settings.spec)
-    var look = HealthLook(observation: observation, health: ClusterHealth(observation))
+    var look = HealthCheckResult(observation: observation, health: ClusterHealth(observation))
     guard !look.health.isHealthy else { return look }
     let (services, unasked) = await services(survey)
     let diagnoses = services.compactMapValues(\.diagnosis)
     var causes = await standingCauses(survey, look.observation, services)
-    let deadline = ContinuousClock.now + patience
+    let deadline = settings.clock.now + patience
     var trouble = await trouble(look.observation, diagnoses, withReasons: false)
-    while look.health.mayComeRight(look.observation, without: hopeless(trouble).union(causes.keys)),
-      ContinuousClock.now < deadline,
-      (try? await Task.sleep(for: .seconds(1))) != nil
+    while look.health.mayRecover(look.observation, without: hopeless(trouble).union(causes.keys)),
+      await settings.clock.pause(.seconds(1), before: deadline)
     {
       look.observation = await observe(keeping: look.observation)
       look.health = ClusterHealth(look.observation)
@@ -70,7 +59,7 @@ extension ClusterAssessment {
   /// Reports members that cannot read their data. Only the hosts of members that do not answer are asked.
   ///
   /// - Parameter others: Hosts whose members are not reported.
-  func damagedMembers(in survey: ClusterRun.SurveyResult, besides others: [String]) async -> [Finding] {
+  func damagedMembers(in survey: ClusterSurvey, besides others: [String]) async -> [Finding] {
     let observation = survey.cluster(settings.spec)
     var silent = survey
     silent.observed = survey.observed.filter { name, seen in
@@ -102,9 +91,9 @@ extension ClusterAssessment {
     return observation
   }
 
-  /// What the service manager says of each host's member, or why it cannot.
+  /// The service manager's report on each host's member, or its error.
   private func services(
-    _ survey: ClusterRun.SurveyResult
+    _ survey: ClusterSurvey
   ) async -> (replies: [String: ServiceReply], errors: [String: PluginError]) {
     var (replies, errors): ([String: ServiceReply], [String: PluginError]) = ([:], [:])
     for host in settings.spec.hosts {
@@ -145,7 +134,7 @@ extension ClusterAssessment {
 }
 
 extension ClusterHealth {
-  /// What waiting alone may put right: members start, elect, or come to know of each other.
+  /// Whether waiting may be enough: members are starting, electing, or discovering each other.
   private static let passing: [Finding.Subject] = [
     .etcd(.notServing), .etcd(.noQuorum), .etcd(.membersUnknown), .etcd(.listsDiffer),
   ]
@@ -153,7 +142,7 @@ extension ClusterHealth {
   /// Whether waiting alone may make the cluster healthier than it is.
   ///
   /// - Parameter hopeless: The hosts whose members will not serve by waiting.
-  func mayComeRight(_ observation: ClusterObservation, without hopeless: Set<String>) -> Bool {
+  func mayRecover(_ observation: ClusterObservation, without hopeless: Set<String>) -> Bool {
     let errors = findings.filter { $0.severity == .error }
     guard !errors.isEmpty, errors.allSatisfy({ Self.passing.contains($0.subject) }) else { return false }
     let coming = observation.members.filter { !hopeless.contains($0.host) }

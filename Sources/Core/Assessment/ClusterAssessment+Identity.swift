@@ -1,6 +1,6 @@
 extension ClusterAssessment {
   /// What the hosts' records say.
-  func identity(_ survey: ClusterRun.SurveyResult, resetting: Set<String> = []) -> ClusterIdentity {
+  func identity(_ survey: ClusterSurvey, resetting: Set<String> = []) -> ClusterIdentity {
     let spec = settings.spec
     var records: [String: MemberRecord] = [:]
     for host in spec.hosts { records[host.name] = survey.observed[host.name]?.record(host.layout) }
@@ -13,7 +13,7 @@ extension ClusterAssessment {
   }
 
   /// Findings about the members themselves, when hosts are surveyed without making a plan.
-  func memberFindings(_ survey: ClusterRun.SurveyResult) async throws(PluginError) -> [Finding] {
+  func memberFindings(_ survey: ClusterSurvey) async throws(PluginError) -> [Finding] {
     let identity = identity(survey)
     let lost = survey.lostData(settings.spec)
     var findings: [Finding] = []
@@ -35,7 +35,7 @@ extension ClusterAssessment {
   }
 
   /// Data disks that are nearly full, and members that serve without theirs.
-  private func diskWarnings(_ survey: ClusterRun.SurveyResult) -> [Finding] {
+  private func diskWarnings(_ survey: ClusterSurvey) -> [Finding] {
     let members = survey.cluster(settings.spec)
     return settings.spec.hosts.flatMap { host -> [Finding] in
       guard let seen = survey.observed[host.name], seen.hasData(host.layout) else { return [] }

@@ -13,7 +13,7 @@ extension ClusterAssessment {
     return zip(hosts, answers).map { ($0, $1) }
   }
 
-  /// Asks members from this side what their hosts could not ask them.
+  /// Asks members from this machine if their hosts could not ask them.
   func ask(_ members: [String: HostSpec]) async -> [String: MemberObservation] {
     let hosts = settings.spec.hosts.filter { members[$0.name] != nil }
     let access = MemberAccess(makeClient: settings.etcdClients)

@@ -2,7 +2,7 @@
 extension ClusterAssessment {
   /// The hosts whose members were started before their CA file was written, according to their handshakes. One that
   /// cannot be asked is included if the file has two CAs: an unneeded restart does no harm.
-  func staleTrust(_ survey: ClusterRun.SurveyResult, _ rotation: AuthorityRotation) async -> Set<String> {
+  func staleTrust(_ survey: ClusterSurvey, _ rotation: AuthorityRotation) async -> Set<String> {
     let hosts = settings.spec.hosts.filter { survey.observed[$0.name] != nil }
     let answers = await forEachHost(hosts) { [sessions] host -> Result<Bool, RunFailure> in
       guard let session = sessions[host.name] else { return .success(false) }

@@ -1,7 +1,7 @@
 extension ClusterAssessment {
   /// Finds out what is left of the cluster on each host, without starting or stopping anything. A running member
   /// reports how far its log is committed, even without a quorum. For a stopped one, the end of its log is read.
-  func survivors(_ survey: ClusterRun.SurveyResult) async -> [SurvivorData] {
+  func survivors(_ survey: ClusterSurvey) async -> [SurvivorData] {
     let hosts = settings.spec.hosts.filter { survey.observed[$0.name]?.hasData($0.layout) == true }
     let members = survey.cluster(settings.spec).members
     return await logs(on: hosts).map { data in

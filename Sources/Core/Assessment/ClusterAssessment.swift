@@ -2,7 +2,7 @@
 /// Nothing is changed.
 struct ClusterAssessment: Sendable {
   /// What the run was given.
-  let settings: ClusterRun.Settings
+  let settings: RunSettings
   /// The open connections, by host name.
   let sessions: [String: HostSession]
 

@@ -47,7 +47,7 @@ struct PeerPorts {
         "\(own.filter { $0.to.ports.peer == port }.map(\.to.name).joined(separator: ", ")) on \(port)"
       }
       return Finding(
-        .error, code: "host.peer-port", host: host.name,
+        .error, code: .hostPeerPort, host: host.name,
         what: "\(host.name) cannot reach \(peers.joined(separator: " or "))",
         why: own.map { "\($0.to.peerEndpoint) \(faults[$0] ?? "")" }.joined(separator: "; "),
         fix: "allow TCP port \(ports.map { "\($0)" }.joined(separator: " and ")) between all members, in both "

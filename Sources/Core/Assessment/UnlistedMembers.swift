@@ -5,7 +5,7 @@ struct UnlistedMembers {
   private let candidates: [String: (member: EtcdMember?, host: HostSpec)]
 
   /// - Parameter survey: What was seen of the hosts that are known.
-  init(_ survey: ClusterRun.SurveyResult, _ settings: ClusterRun.Settings) {
+  init(_ survey: ClusterSurvey, _ settings: RunSettings) {
     let known = settings.spec.hosts + settings.otherHosts
     let facts = ClusterFacts(survey.cluster(settings.spec, besides: settings.otherHosts))
     var candidates: [String: (member: EtcdMember?, host: HostSpec)] = [:]
@@ -38,7 +38,7 @@ struct UnlistedMembers {
   /// Hosts whose members the cluster has removed, while the others' files still name them: a run ended between the two, and
   /// may not have stopped them.
   private static func removedMembers(
-    _ survey: ClusterRun.SurveyResult, _ facts: ClusterFacts, _ spec: ClusterSpec
+    _ survey: ClusterSurvey, _ facts: ClusterFacts, _ spec: ClusterSpec
   ) -> [HostSpec] {
     guard let list = facts.list, let first = spec.hosts.first else { return [] }
     let urls = Set(list.flatMap(\.peerURLs).map(ClusterFacts.plain))

@@ -103,7 +103,7 @@ struct AuthorityRotation: Sendable {
     if others.count > 1 {
       findings.append(
         Finding(
-          .error, code: "ca.foreign", what: "the hosts trust more CAs than an old and a new one",
+          .error, code: .caForeign, what: "the hosts trust more CAs than an old and a new one",
           why: others.map { "\($0.name) (\($0.fingerprint.prefix(16)))" }.joined(separator: ", "),
           fix: "find out whose they are, and remove the certificates that nobody needs from ca.crt"))
     }
@@ -119,7 +119,7 @@ struct AuthorityRotation: Sendable {
   /// when the rotation started.
   private static func misplaced(on holder: HostSpec, first: HostSpec) -> Finding {
     Finding(
-      .error, code: misplacedCode, host: holder.name,
+      .error, code: .rotationMisplaced, host: holder.name,
       what:
         "the CA is being rotated, and the new CA's key is on \(holder.name), which would no longer be the first host",
       why: "the key would be left behind, and after the rotation nothing can be issued without it",
@@ -129,9 +129,6 @@ struct AuthorityRotation: Sendable {
         + "\(first.name)"
     )
   }
-
-  /// The code of that finding.
-  static let misplacedCode = "rotation.misplaced"
 
   /// The file with both, the old one first.
   func bundle() -> [UInt8]? {
@@ -148,7 +145,7 @@ extension Finding {
   ///   - keyAt: Where the CA's key is kept, which decides how to go back.
   static func rotating(needsCertificates: Bool, keyAt: AuthoritySpec.KeyPlace) -> Finding {
     Finding(
-      needsCertificates ? .error : .warning, code: "ca.rotation",
+      needsCertificates ? .error : .warning, code: .caRotation,
       what: "a rotation of the CA is not finished",
       why: needsCertificates
         ? "this needs new certificates, and until then they would come from only one of the two CAs"
@@ -156,5 +153,13 @@ extension Finding {
       fix: keyAt == .firstHost
         ? "finish it with quorate certs rotate-ca, or undo it with quorate certs rotate-ca --undo"
         : "finish it with quorate certs rotate-ca; to undo it, name the old CA's files under `ca` first")
+  }
+}
+
+extension AuthorityPlan {
+  /// The same while a rotation waits: a host whose file of CAs is missing gets both, as the others have them.
+  func trustingBoth(of rotation: AuthorityRotation) -> AuthorityPlan {
+    guard let both = rotation.bundle(), case .existing(_, let key) = self else { return self }
+    return .existing(certificate: both, key: key)
   }
 }

@@ -44,7 +44,7 @@ public struct CertificateCheck: Sendable, Codable, Hashable {
     certificates.filter { $0.certificate != nil }.min { ($0.daysLeft ?? 0) < ($1.daysLeft ?? 0) }
   }
 
-  /// From when on the time that is left is worth a word.
+  /// When to warn about expiry.
   public struct Thresholds: Sendable, Codable, Hashable {
     /// Less than so many seconds are a warning.
     public var warningSeconds: Int64
@@ -68,7 +68,7 @@ public struct CertificateCheck: Sendable, Codable, Hashable {
   }
 }
 
-/// How a certificate is, in a word.
+/// A certificate's status.
 public enum CertificateLevel: Int, Sendable, Codable, Hashable, Comparable, CaseIterable {
   /// As it should be.
   case right = 0
@@ -152,6 +152,6 @@ public struct CheckedCertificate: Sendable, Codable, Hashable {
     }.max() ?? .right
   }
 
-  /// Its place, for people: a host's name, or `operator`.
+  /// Its location, for display: a host's name, or `operator`.
   public var place: String { host ?? "operator" }
 }

@@ -34,7 +34,7 @@ public struct CertificateJudgement: Sendable, Codable, Hashable {
   public struct Terms: Sendable, Codable, Hashable {
     /// What the certificate must say.
     public var profile: CertificateProfile
-    /// Who must own both files.
+    /// The required owner of both files.
     public var owner: FileOwner
     /// The present moment.
     public var now: Instant
@@ -59,7 +59,7 @@ public struct CertificateJudgement: Sendable, Codable, Hashable {
 
   /// Why a new key and certificate are needed, each a few words for a reader; empty: they are not.
   public var replacementReasons: [String]
-  /// Which modes and owners are wrong: `chmod` and `chown` mend them.
+  /// Which modes and owners are wrong: `chmod` and `chown` fix them.
   public var attributeReasons: [String]
 
   /// Whether nothing is wrong.

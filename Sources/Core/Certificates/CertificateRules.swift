@@ -20,7 +20,7 @@ public enum CertificateFault: Sendable, Hashable {
   case otherAuthority
   /// The key belongs to another certificate.
   case otherKey
-  /// It does not say what it should; the differences, each in words.
+  /// It differs from its profile, in these ways.
   case otherContent([String])
   /// Its end has passed. `withAuthority`: the CA's has, too.
   case expired(withAuthority: Bool)
@@ -40,7 +40,7 @@ public enum CertificateFault: Sendable, Hashable {
 public struct CertificateRules: Sendable, Hashable {
   /// What the certificate must contain; nil: unknown, or it does not matter (a CA).
   public var profile: CertificateProfile?
-  /// Who must own both files; nil: anyone.
+  /// The required owner of both files; nil: any.
   public var owner: FileOwner?
   /// The present moment.
   public var now: Instant

@@ -40,7 +40,7 @@ package struct APIServerNode: Sendable {
   let observed: ObservedHost
   let manifest: APIServerManifest?
   /// Nil if the look failed.
-  let sight: APIServerSight?
+  let status: APIServerStatus?
   /// The flags of the running kube-apiserver; if none runs, those of its manifest.
   let flags: [String: String]
 
@@ -60,14 +60,14 @@ package struct APIServerNode: Sendable {
     let (layout, members) = (host.layout, terms.members)
     self.host = host
     self.observed = observed
-    let sight = APIServerSight(observed.answers.output(APIServerSight.id))
+    let status = APIServerStatus(observed.answers.output(APIServerStatus.id))
     let manifest = [ControlPlaneNode.manifest(layout), ControlPlaneNode.movedManifest(layout)].lazy.compactMap {
       APIServerManifest(observed.answers.file($0))
     }.first
-    let flags = sight.flatMap { $0.flags.isEmpty ? nil : $0.flags } ?? manifest?.flags ?? [:]
-    let endpoints = sight?.endpoints ?? manifest?.endpoints ?? []
-    (self.sight, self.manifest, self.flags, self.endpoints) = (sight, manifest, flags, endpoints)
-    readiness = sight?.readiness ?? .unknown("the node did not finish its answer")
+    let flags = status.flatMap { $0.flags.isEmpty ? nil : $0.flags } ?? manifest?.flags ?? [:]
+    let endpoints = status?.endpoints ?? manifest?.endpoints ?? []
+    (self.status, self.manifest, self.flags, self.endpoints) = (status, manifest, flags, endpoints)
+    readiness = status?.readiness ?? .unknown("the node did not finish its answer")
 
     let paths = [
       "etcd-cafile": layout.authorityCertificate, "etcd-certfile": layout.certificate(.apiserverEtcdClient),
@@ -79,7 +79,7 @@ package struct APIServerNode: Sendable {
     (certificateEnd, pairFault) = hasUsualPaths ? Self.pair(on: observed, layout, terms) : (nil, nil)
 
     let isListed = terms.use?.apiServers.contains { Self.has($0, host, flags) } == true
-    let link = Self.link(endpoints, flags, sight, trust, isListed: isListed, terms)
+    let link = Self.link(endpoints, flags, status, trust, isListed: isListed, terms)
     self.link = link
     let lists = link == .direct || link == .detached ? [endpoints] + [manifest?.endpoints].compactMap(\.self) : []
     strangers = lists.joined().reduce(into: []) { found, url in
@@ -119,7 +119,7 @@ package struct APIServerNode: Sendable {
 
   /// - Parameter isListed: Whether the cluster has the lease of an API server at the node's address.
   private static func link(
-    _ endpoints: [String], _ flags: [String: String], _ sight: APIServerSight?, _ trust: Trust, isListed: Bool,
+    _ endpoints: [String], _ flags: [String: String], _ status: APIServerStatus?, _ trust: Trust, isListed: Bool,
     _ terms: Terms
   ) -> Link {
     guard !endpoints.isEmpty else { return .none }
@@ -127,12 +127,12 @@ package struct APIServerNode: Sendable {
     let namesMember = endpoints.contains { members.host(at: $0) != nil }
     let isBalanced =
       !namesMember
-      && (endpoints.allSatisfy(members.isShared) || isListed && trust == .cluster && sight?.readiness == .ready)
+      && (endpoints.allSatisfy(members.isShared) || isListed && trust == .cluster && status?.readiness == .ready)
     if !namesMember, !isBalanced {
       // A cluster for events is named in the overrides, and must not become the main one.
       let overrides = (flags["etcd-servers-overrides"] ?? "").split { "#;,".contains($0) }.map(String.init)
-      if sight?.readiness == .ready || overrides.contains(where: { members.host(at: $0) != nil })
-        || endpoints.contains(where: { sight?.reach[ClusterFacts.plain($0)] == .healthy || isLoopback($0) })
+      if status?.readiness == .ready || overrides.contains(where: { members.host(at: $0) != nil })
+        || endpoints.contains(where: { status?.reach[ClusterFacts.plain($0)] == .healthy || isLoopback($0) })
       {
         return .elsewhere
       }

@@ -10,19 +10,22 @@ extension ControlPlane {
   package var relevantFailures: [RunFailure] { use?.holdsObjects == false ? [] : failures }
 
   /// Whether waiting may make it healthier: API servers take some seconds to notice that etcd is back.
-  var mayComeRight: Bool { !members.serving.isEmpty && nodes.contains { $0.usesCluster && $0.readiness.isDown } }
+  var mayRecover: Bool { !members.serving.isEmpty && nodes.contains { $0.usesCluster && $0.readiness.isDown } }
 
-  /// What the last look of a run says.
+  /// The findings of a run's final check.
   ///
-  /// - Parameter plan: What was carried out.
+  /// - Parameters:
+  ///   - plan: What was carried out.
+  ///   - pointsControlPlane: Whether its verb keeps the API servers' endpoints in step with the members.
+  ///   - losesData: Whether it is a restore, or undoes one.
   /// - Returns: Errors if Kubernetes is not in order. What a verb that changes endpoints had to leave open is one.
-  package func verdict(after plan: Plan, of request: PlanRequest) -> [Finding] {
+  func verdict(after plan: Plan, pointsControlPlane: Bool, losesData: Bool) -> [Finding] {
     let planned = plan.findings.filter { $0.subject == .openChange }
     let open =
-      request.traits.pointsControlPlane
+      pointsControlPlane
       ? planned + openChanges.filter { own in !planned.contains { $0.host == own.host } } : []
-    // A restore's steps on nodes do not fail, so this is the only word about them.
-    let behind = request.traits.pointsControlPlane && request.losesData ? warnings.filter { $0.host == nil } : []
+    // A restore's steps on nodes do not fail, so this is the only report on them.
+    let behind = pointsControlPlane && losesData ? warnings.filter { $0.host == nil } : []
     // A node that was changed must be seen to work.
     let unseen = nodes.filter { node in
       node.usesCluster && node.readiness != .ready && !node.readiness.isDown && !plan.steps(for: node.host.name).isEmpty
@@ -97,7 +100,7 @@ extension ControlPlane {
     let serving = node.endpoints.filter { url in
       members.host(at: url).map(members.serving.contains) ?? (node.link == .balanced && !members.serving.isEmpty)
     }
-    let why = serving.compactMap { url in node.sight?.failure(at: url).map { "\(url): \($0)" } }
+    let why = serving.compactMap { url in node.status?.failure(at: url).map { "\(url): \($0)" } }
     return (why, why.count < serving.count)
   }
 
@@ -188,7 +191,7 @@ extension ControlPlane {
       found.append(
         Finding(
           .warning, code: "control-plane.unseen", what: "Quorate cannot keep the ConfigMap kubeadm-config in step",
-          why: why, fix: "when members change, change etcd's endpoints there by hand, or mend the cause"))
+          why: why, fix: "when members change, change etcd's endpoints there by hand, or fix the cause"))
     }
     return found
   }
@@ -246,12 +249,12 @@ extension Finding {
   /// A change of an API server's endpoints that is left to the user.
   static func openChange(on node: String, why: String, endpoints: [String]) -> Finding {
     Finding(
-      .warning, code: "control-plane.open", host: node,
+      .warning, code: .controlPlaneOpen, host: node,
       what: "the endpoints of the kube-apiserver on \(node) are left open",
       why: why, fix: setting(endpoints))
   }
 
-  /// The change in words.
+  /// A description of the change.
   static func setting(_ endpoints: [String]) -> String {
     "start the kube-apiserver there with --etcd-servers=\(endpoints.joined(separator: ","))"
   }

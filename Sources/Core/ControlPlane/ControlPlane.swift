@@ -1,4 +1,4 @@
-/// The control plane on top of a cluster, as one survey saw it. Reports, plans and the last look of a run all read this.
+/// The control plane on top of a cluster, as one survey saw it. Reports, plans and the final check of a run all read this.
 package struct ControlPlane: Sendable {
   /// The configuration's nodes that could be looked at, in its order.
   package var nodes: [APIServerNode] = []
@@ -30,7 +30,7 @@ package struct ControlPlane: Sendable {
   var configMap: (reading: KubeadmConfigMap.Reading, node: APIServerNode)? { Self.configMap(among: direct) }
 
   static func configMap(among nodes: [APIServerNode]) -> (reading: KubeadmConfigMap.Reading, node: APIServerNode)? {
-    let asked = nodes.filter(\.isManaged).compactMap { node in node.sight.map { (reading: $0.configMap, node: node) } }
+    let asked = nodes.filter(\.isManaged).compactMap { node in node.status.map { (reading: $0.configMap, node: node) } }
     return asked.first { if case .read = $0.reading { true } else { false } }
       ?? asked.first { $0.reading == .later } ?? asked.first
   }
@@ -67,7 +67,7 @@ package struct ControlPlane: Sendable {
     return node.certificateEnd.map { $0.secondsSinceEpoch - now.secondsSinceEpoch < window } ?? false
   }
 
-  /// What is not as it should be on a node, in a few words each.
+  /// Short descriptions of what is wrong on a node.
   package func differences(on node: APIServerNode) -> [String] { drift(on: node).flatMap(\.differences) }
 
   /// The same, file by file.

@@ -30,7 +30,7 @@ enum ControlPlaneNode {
 
   /// The files by which a node reaches etcd.
   static func fileProbes(_ layout: HostLayout) -> [Probe] {
-    let (role, limit) = (CertificateRole.apiserverEtcdClient, CoreProbes.fileLimit)
+    let (role, limit) = (CertificateRole.apiserverEtcdClient, Probe.fileLimit)
     let read = [
       layout.authorityCertificate, layout.certificate(role), layout.pendingRequest(role), manifest(layout),
       movedManifest(layout),

@@ -6,7 +6,7 @@ struct NodeScript {
 
   private static let script = InlineScript(PackageResources.control_plane_sh)
 
-  /// Looks at the API server, and tries its endpoints and those of the members (``APIServerSight``).
+  /// Looks at the API server, and tries its endpoints and those of the members (``APIServerStatus``).
   func look(at members: [HostSpec]) -> HostCommand {
     command("look", [members.map(\.clientURL).joined(separator: ",")], seconds: 30, "look at the kube-apiserver")
   }

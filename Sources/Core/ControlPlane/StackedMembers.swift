@@ -5,14 +5,7 @@ package struct StackedMembers {
 
   /// Finds them among the hosts that were surveyed.
   package init(_ hosts: [HostSpec], _ observed: [String: ObservedHost]) {
-    self.hosts = hosts.filter { host in
-      guard let seen = observed[host.name] else { return false }
-      let manifests = seen.answers.folder(host.layout.manifestsFolder) ?? []
-      // With systemd-etcd, a member of Quorate's may share its host with an API server.
-      return manifests.contains("kube-apiserver.yaml")
-        && (manifests.contains("etcd.yaml") || seen.hasData(host.layout) && host.adopted == nil)
-        && seen.record(host.layout) == nil
-    }.map(\.name)
+    self.hosts = hosts.filter { observed[$0.name]?.hasStackedMember($0) == true }.map(\.name)
   }
 
   package var isEmpty: Bool { hosts.isEmpty }
@@ -21,7 +14,7 @@ package struct StackedMembers {
   package var refusals: [Finding] {
     hosts.map { host in
       Finding(
-        .error, code: "host.kubernetes-node", host: host,
+        .error, code: .hostKubernetesNode, host: host,
         what: "the host is a control-plane node with kubeadm's own (stacked) etcd",
         why:
           "kubeadm manages that member, and the API server there reaches no other; a change by Quorate would cut it off",
@@ -30,7 +23,7 @@ package struct StackedMembers {
     }
   }
 
-  /// Replaces what was found on these hosts. It holds them against what Quorate would make, and its advice would do harm.
+  /// Replaces what was found on these hosts. Those findings compare them with what Quorate would make, and its advice would do harm.
   func replacing(_ findings: [Finding]) -> [Finding] {
     guard !isEmpty else { return findings }
     return refusals

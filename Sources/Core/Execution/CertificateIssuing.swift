@@ -2,7 +2,7 @@
 /// answers are checked.
 struct CertificateIssuing {
   let plan: Plan
-  let settings: ClusterRun.Settings
+  let settings: RunSettings
   let sessions: [String: HostSession]
   let issuer: any CertIssuer
   /// The issuer's name in the configuration.
@@ -10,7 +10,7 @@ struct CertificateIssuing {
 
   /// How a stage's issuing ended.
   struct Outcome: Sendable {
-    /// Why the stage cannot go on; empty: every certificate is there.
+    /// Why the stage fails; empty: every certificate is there.
     var failures: [RunFailure] = []
     /// What is awaited, by order.
     var pending: [(order: CertificateOrder, request: PendingRequest)] = []
@@ -24,7 +24,7 @@ struct CertificateIssuing {
     var answer: Answer?
   }
 
-  /// What became of a request.
+  /// The outcome of a request.
   private enum Answer {
     case issued(chain: [[UInt8]], certificate: [UInt8])
     case pending(token: String, awaiting: String)
@@ -96,7 +96,7 @@ struct CertificateIssuing {
     for pause in Self.pauses {
       let open = orders.filter { $0.answer == nil }.map(\.request)
       guard !open.isEmpty else { return }
-      if pause > .zero { try await Task.sleep(for: pause) }
+      if pause > .zero { try await settings.clock.sleep(pause) }
       let replies = try await issuer.issue(IssueBatch(authority: authority, requests: open))
       for index in orders.indices where orders[index].answer == nil {
         let request = orders[index].request
@@ -209,7 +209,7 @@ struct CertificateIssuing {
       }
     }
     return RunFailure(
-      code: "issuer.pending",
+      code: .issuerPending,
       what: pending.count == 1 ? "1 certificate is not issued yet" : "\(pending.count) certificates are not issued yet",
       why: groups.map { "\($0.orders.joined(separator: ", ")): awaiting \($0.awaiting)" }.joined(separator: "\n"),
       fix: "once they are, run the same command again; it continues with the keys that wait on their hosts")
@@ -231,10 +231,10 @@ struct CertificateIssuing {
     case .host(let name, let path):
       guard let session = sessions[name] else {
         throw RunFailure(
-          host: name, code: "transport.unreachable", what: "cannot read the CA's key", why: "\(name) is not connected")
+          host: name, code: .transportUnreachable, what: "cannot read the CA's key", why: "\(name) is not connected")
       }
       var answer = try await session.perform(
-        [.files(limit: CoreProbes.fileLimit, paths: [path])], timeoutSeconds: 30)
+        [.files(limit: Probe.fileLimit, paths: [path])], timeoutSeconds: 30)
       defer { answer.wipe() }
       guard case .files(let found)? = answer.replies.first, let content = found[path]?.content
       else {
@@ -270,7 +270,7 @@ extension RunFailure {
     case let error as PluginError:
       // What a second Ctrl-C cancelled is reported as that, whatever the issuer says about it.
       self.init(
-        stage: stage, code: Task.isCancelled ? "transport.cancelled" : "issuer.failed",
+        stage: stage, code: Task.isCancelled ? FindingCode.transportCancelled.rawValue : "issuer.failed",
         what: "the certificates cannot be issued (\(error.plugin))", why: error.why, fix: error.fix)
       setting = error.setting.map { PluginSetting(of: .certIssuer, $0) }
     case let error as TransportError:
@@ -280,7 +280,8 @@ extension RunFailure {
         why: error.why, fix: error.fix)
     case is CancellationError:
       self.init(
-        stage: stage, code: "transport.cancelled", what: "the certificates are not issued", why: "you asked to stop",
+        stage: stage, code: .transportCancelled, what: "the certificates are not issued",
+        why: "you asked to stop",
         fix: "run the same command again")
     default: self.init(stage: stage, code: "run.internal", what: "the certificates cannot be issued", why: "\(error)")
     }

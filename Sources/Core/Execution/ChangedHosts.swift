@@ -14,7 +14,7 @@ extension Plan {
       } catch {
         var failure = RunFailure(error, doing: "carry out the plan on", host: host)
         if failure.subject == .host(.unexpected) {
-          failure.code = "host.changed"
+          failure.code = FindingCode.hostChanged.rawValue
           failure.fix = "make a new plan: quorate plan"
         }
         return .failure(failure)

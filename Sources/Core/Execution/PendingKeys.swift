@@ -15,7 +15,7 @@ struct PendingKeys {
     let hosts = sessions.values.map(\.host).filter { names.contains($0.name) }
     if let missing = names.subtracting(hosts.map(\.name)).min() {
       throw RunFailure(
-        host: missing, code: "transport.unreachable", what: "cannot read the keys that wait on \(missing)",
+        host: missing, code: .transportUnreachable, what: "cannot read the keys that wait on \(missing)",
         why: "\(missing) is not connected")
     }
     let results = await forEachHost(hosts) { [self] host -> Result<[String: KeyAndRequest], RunFailure> in
@@ -33,7 +33,7 @@ struct PendingKeys {
   private func read(_ orders: [CertificateOrder], _ session: HostSession) async throws -> [String: KeyAndRequest] {
     let layout = session.host.layout
     var answer = try await session.perform(
-      [.files(limit: CoreProbes.fileLimit, paths: orders.map { layout.pendingKey($0.role) })], timeoutSeconds: 60)
+      [.files(limit: Probe.fileLimit, paths: orders.map { layout.pendingKey($0.role) })], timeoutSeconds: 60)
     defer { answer.wipe() }
     guard case .files(let found)? = answer.replies.first else { return [:] }
     var pairs: [String: KeyAndRequest] = [:]
@@ -41,7 +41,7 @@ struct PendingKeys {
       let path = layout.pendingKey(order.role)
       guard let request = order.pending, let range = found[path]?.content else {
         throw RunFailure(
-          host: session.host.name, code: "host.changed", what: "\(path) is gone",
+          host: session.host.name, code: .hostChanged, what: "\(path) is gone",
           why: "it was there when the plan was made", fix: "run the same command again")
       }
       let key = answer.secret(range)

@@ -12,7 +12,7 @@ extension PlanExecution {
   func changeEtcd(
     _ change: EtcdChange, of host: String, _ stage: Stage.ID, knowing known: ClusterObservation? = nil
   ) async throws(RunFailure) -> SlotValues {
-    let deadline = ContinuousClock.now + .seconds(change.seconds)
+    let deadline = settings.clock.now + .seconds(change.seconds)
     var known = known
     while true {
       let observation: ClusterObservation
@@ -23,16 +23,16 @@ extension PlanExecution {
       switch await attempt(change, of: host, facts) {
       case .done(let slots): return slots
       case .again(let reason): why = reason
-      // A call that was cut off says so in its own words.
+      // An interrupted call has its own message.
       case .refused(let reason, _, _) where Task.isCancelled: why = reason
       case .refused(let reason, let fix, let code): throw failure(change, host, stage, reason, fix, code: code)
       }
-      let isLate = ContinuousClock.now >= deadline
-      if !isLate { try? await Task.sleep(for: .milliseconds(500)) }
+      let isLate = settings.clock.now >= deadline
+      if !isLate { await settings.clock.pause(.milliseconds(500)) }
       if Task.isCancelled || (stop.isRequested && change.mayBeStopped) {
         throw failure(
           change, host, stage, "you asked to stop; \(why)", "run the same command again: it continues",
-          code: "transport.cancelled")
+          code: FindingCode.transportCancelled.rawValue)
       }
       guard !isLate else {
         throw failure(

@@ -1,12 +1,12 @@
 /// What all members are asked before one is interrupted, and which one leads then.
 extension PlanExecution {
   /// How long a gate may take to open on its own: an election, or a member that has just been restarted.
-  private static let gatePatience = Duration.seconds(60)
+  private static let gateTimeout = Duration.seconds(60)
   /// How long a gate that was seen closed must stay open before a member is disturbed: a member that has just
   /// come back may fail again.
-  private static let gateSteadiness = Duration.seconds(5)
+  private static let gateSettleTime = Duration.seconds(5)
 
-  /// Asks the gate, and asks again if waiting alone may open it, until it is open, its time is up,
+  /// Checks the gate, and retries while waiting may open it, until it opens, the wait times out,
   /// or the user wants to stop.
   ///
   /// - Parameter seen: What the members answered before, if that will do for the first judgement.
@@ -17,7 +17,7 @@ extension PlanExecution {
     var gate = HealthGate(
       target: rule.disturbs ? target : nil, acceptsDowntime: rule.acceptsDowntime, clearsAlarms: rule.clearsAlarms)
     gate.mindsLearners = rule.mindsLearners
-    let deadline = ContinuousClock.now + Self.gatePatience
+    let deadline = settings.clock.now + Self.gateTimeout
     var told: GateVerdict?
     var wasClosed = false
     var openSince: ContinuousClock.Instant?
@@ -32,14 +32,14 @@ extension PlanExecution {
       }
       let mayChange: Bool
       if verdict.isOpen {
-        let since = openSince ?? .now
+        let since = openSince ?? settings.clock.now
         openSince = since
-        mayChange = wasClosed && rule.disturbs && since.duration(to: .now) < Self.gateSteadiness
+        mayChange = wasClosed && rule.disturbs && since.duration(to: settings.clock.now) < Self.gateSettleTime
       } else {
         (wasClosed, openSince) = (true, nil)
-        mayChange = verdict.mayOpenByItself && ContinuousClock.now < deadline
+        mayChange = verdict.mayOpenByItself && settings.clock.now < deadline
       }
-      guard mayChange, !stop.isRequested, (try? await Task.sleep(for: .seconds(1))) != nil else {
+      guard mayChange, !stop.isRequested, await settings.clock.pause(.seconds(1)) else {
         return (verdict, observation)
       }
     }
@@ -108,11 +108,12 @@ extension Stage {
 }
 
 extension RunFailure {
-  /// A closed gate that keeps a host from being changed.
+  /// A closed gate that blocks changes to a host.
   init(_ verdict: GateVerdict, keeping host: HostSteps, in stage: Stage.ID) {
     let asksForDowntime = verdict.reasons.contains { if case .downtime = $0 { true } else { false } }
     self.init(
-      host: host.host, stage: stage, code: "gate.closed", what: "\(host.host) must not be changed now",
+      host: host.host, stage: stage, code: .gateClosed,
+      what: "\(host.host) must not be changed now",
       why: verdict.reasons.map(\.description).joined(separator: "; "),
       fix: asksForDowntime
         ? host.acceptingDowntime : "see `quorate health`; once the others are healthy, run the same command again")

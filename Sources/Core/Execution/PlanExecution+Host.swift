@@ -16,7 +16,7 @@ extension PlanExecution {
     settings.report(.hostStarted(stage, host: host.host))
     var own = HostResult()
     var known = slots
-    // If the steps call etcd, what comes before the first call leaves nothing in the cluster to take back.
+    // If the steps call etcd, what comes before the first call leaves nothing in the cluster to roll back.
     var needsUndo = false
     let callsEtcd = host.steps.contains { if case .etcd = $0 { true } else { false } }
     var isUntouched = true
@@ -43,7 +43,7 @@ extension PlanExecution {
         if case .command = segment {} else { isUntouched = false }
       case .failure(var failure):
         if case .command = segment, isUntouched, failure.host != nil, failure.subject == .other {
-          failure.code = "operator.not-begun"
+          failure.code = FindingCode.operatorNotBegun.rawValue
         }
         settings.report(.hostFailed(stage, host: host.host, why: failure.why))
         if needsUndo { await undo(host, stage, &failure) }
@@ -70,7 +70,7 @@ extension PlanExecution {
       : "; it was undone: the cluster is as it was before"
   }
 
-  /// Carries out steps that are no turn of their own.
+  /// Runs steps outside a host's turn.
   ///
   /// - Returns: Why they failed; nil: they did not.
   func runQuietly(_ steps: [Step], of host: String, _ stage: Stage.ID) async -> RunFailure? {
@@ -134,11 +134,11 @@ extension PlanExecution {
         let step = error.index < program.stepOfOperation.count ? program.stepOfOperation[error.index] : nil
         var failure = RunFailure(error, doing: "work on", host: session.host, stage: stage)
         if let step { failure.what = "cannot \(steps[step].summary) on \(host)" }
-        if failure.subject == .host(.unexpected) { failure.code = "host.changed" }
+        if failure.subject == .host(.unexpected) { failure.code = FindingCode.hostChanged.rawValue }
         failure.fix = Self.fix(error)
-        if error.tellsOfMember {
+        if error.waitFailure != nil {
           failure.what = "the member on \(host) did not become healthy"
-          await explain(&failure, session, in: stage)
+          await explain(&failure, after: error, session, in: stage)
         }
         return .failure(failure)
       }
@@ -153,7 +153,7 @@ extension PlanExecution {
       for: holds(.bringsPrograms, in: stage) ? steps : [], besides: slots, from: settings.programSupply)
   }
 
-  /// If a host has no openssl to check which certificates its member shows, checks from this side, and then removes
+  /// If a host has no openssl to check which certificates its member shows, checks from this machine, and then removes
   /// their staged copies.
   private func seeServed(
     _ operations: [HostOperation], _ replies: [HostReply], _ stage: Stage.ID, _ session: HostSession
@@ -176,7 +176,7 @@ extension PlanExecution {
         }, timeoutSeconds: 60)
   }
 
-  /// What the user's own commands wrote, told and kept.
+  /// Reports and keeps the output of the user's commands.
   private func output(
     of steps: [Step], on host: String, _ stage: Stage.ID, _ program: StepCompiler, _ replies: [HostReply]
   ) -> HostResult {

@@ -1,7 +1,7 @@
 /// The ids of a founded member, for its host's record. They are in the answer that the gate needs anyway.
 extension PlanExecution {
   /// How long a member that was healthy may take to answer again: a kubelet may restart a pod that it has just started.
-  private static let identityPatience = Duration.seconds(60)
+  private static let identityTimeout = Duration.seconds(60)
 
   /// Whether a host's steps write a record whose ids are not known yet.
   func lacksIDs(_ host: HostSteps, _ slots: SlotValues) -> Bool {
@@ -19,7 +19,7 @@ extension PlanExecution {
   func identify(
     _ host: String, in stage: Stage.ID, seen: ClusterObservation?
   ) async throws(RunFailure) -> (slots: SlotValues, observation: ClusterObservation) {
-    let deadline = ContinuousClock.now + Self.identityPatience
+    let deadline = settings.clock.now + Self.identityTimeout
     var observation = if let seen { seen } else { await observe() }
     while true {
       let member = observation[host]
@@ -35,7 +35,7 @@ extension PlanExecution {
         slots.set(Slot.record(of: host), record.json)
         return (slots, observation)
       }
-      guard ContinuousClock.now < deadline, !stop.isRequested, (try? await Task.sleep(for: .milliseconds(250))) != nil
+      guard !stop.isRequested, await settings.clock.pause(.milliseconds(250), before: deadline)
       else {
         throw RunFailure(
           host: host, stage: stage, code: "etcd.no-answer", what: "\(host)'s member did not return the member list",

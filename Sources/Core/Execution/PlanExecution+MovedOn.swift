@@ -24,7 +24,7 @@ extension PlanExecution {
     guard let old = before[host]?.version.flatMap({ Version($0) }) else { return nil }
     let setting =
       plan.spec.etcdVersion.map { "etcd: {version: \($0)}" }
-      ?? plan.spec.kubernetesVersion.map { "kubernetesVersion: v\($0)" } ?? "etcd.version"
+      ?? plan.spec.kubernetesVersion.map { "kubernetesVersion: v\($0)" } ?? "etcd: {version: …}"
     for other in plan.spec.hosts where other.name != host {
       guard let now = await clusterVersion(on: other) else { continue }
       return (now.major, now.minor) > (old.major, old.minor) ? MovedOn(before: old, now: now, setting: setting) : nil
@@ -33,16 +33,16 @@ extension PlanExecution {
   }
 
   /// How long the cluster's version may take to follow its members'. The leader checks every four seconds.
-  private static let versionPatience = Duration.seconds(60)
+  private static let versionTimeout = Duration.seconds(60)
 
   /// Waits until the cluster and every member's storage have the minor version that all members run, and a downgrade to
   /// it has ended. Until then, etcd refuses the next change of version.
   ///
   /// - Parameter before: What the members answered before the last one's turn.
   func awaitClusterVersion(since before: ClusterObservation) async {
-    let deadline = ContinuousClock.now + Self.versionPatience
+    let deadline = settings.clock.now + Self.versionTimeout
     while let why = await versionLag(since: before) {
-      guard ContinuousClock.now < deadline, !stop.isRequested, (try? await Task.sleep(for: .milliseconds(500))) != nil
+      guard !stop.isRequested, await settings.clock.pause(.milliseconds(500), before: deadline)
       else {
         return warnings.add(
           Finding(

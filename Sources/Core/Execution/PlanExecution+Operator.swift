@@ -43,7 +43,8 @@ extension PlanExecution {
       String(decoding: result.errorOutput.isEmpty ? result.output : result.errorOutput, as: UTF8.self))
     return RunFailure(
       host: host == PipelineCommand.operatorName ? nil : host, stage: stage,
-      code: result.ending == .cancelled ? "transport.cancelled" : "operator.command", what: fault.what,
+      code: result.ending == .cancelled ? FindingCode.transportCancelled.rawValue : "operator.command",
+      what: fault.what,
       why: words.isEmpty ? fault.why : "\(fault.why): \(words)",
       fix: "fix the cause, then run the same command again to continue")
   }
@@ -53,7 +54,7 @@ extension OperatorCommandResult {
   /// How much of each output is kept, in bytes: its end.
   package static let outputLimit = 64 << 10
 
-  /// What went wrong, and how it ended; nil: all is well.
+  /// What went wrong, and how it ended; nil on success.
   fileprivate func fault(of command: OperatorCommand) -> (what: String, why: String)? {
     let why: String
     switch ending {

@@ -12,7 +12,7 @@ extension PlanExecution {
       return
     }
     // One that was down already is not waited for in these stages.
-    let awaited = hosts.filter { $0.steps.contains { if case .awaitHealth = $0 { true } else { false } } }.map(\.host)
+    let awaited = hosts.filter { $0.steps.contains(where: \.awaitsHealth) }.map(\.host)
     for member in observation.members {
       guard awaited.contains(member.host), case .unreachable = member.health, member.status == nil,
         member.memberList == nil,

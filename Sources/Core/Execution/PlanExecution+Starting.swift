@@ -14,11 +14,11 @@ extension PlanExecution {
         program.operations, timeoutSeconds: steps.programSeconds + Double(bytes / 65_536))
       defer { answer.wipe() }
       return answer.replies
-    } catch let error as HostProgramError where error.tellsOfMember {
+    } catch let error as HostProgramError where error.waitFailure != nil {
       let start = await missingStart(session)
       // If these steps have already started it, it is started again only if it was killed since.
       let isStarted = start.contains { steps.contains(.execute($0)) }
-      guard !start.isEmpty, !isStarted || error.saysNothingRunsIt, !stop.isRequested else {
+      guard !start.isEmpty, !isStarted || error.isStopped, !stop.isRequested else {
         throw error
       }
       let before =
@@ -37,14 +37,14 @@ extension PlanExecution {
   }
 
   /// How long founding members may take to find each other before their ports are checked, in seconds.
-  private static let foundingPatience = 15
+  private static let foundingTimeout = 15
 
   /// Runs a program that starts a founding member. Before members listen, a firewall that rejects connections looks
   /// like an open port, so the ports are checked again early in the wait.
   ///
   /// - Throws: ``RunFailure`` if a port is closed; the same as ``perform(_:_:on:sending:)``.
   func found(_ program: StepCompiler, _ steps: [Step], on session: HostSession) async throws -> [HostReply] {
-    guard let (first, rest) = program.splittingWait(after: Self.foundingPatience) else {
+    guard let (first, rest) = program.splittingWait(after: Self.foundingTimeout) else {
       return try await perform(program, steps, on: session)
     }
     do { return try await perform(first, steps, on: session) } catch let error as HostProgramError where error.isTimeout
@@ -54,7 +54,7 @@ extension PlanExecution {
     }
   }
 
-  /// A closed peer port that keeps a host's member from the others, or them from it.
+  /// A closed peer port between a host's member and the others, in either direction.
   private func closedPort(of host: HostSpec) async -> Finding? {
     let closed = await PeerPorts(assessment: assessment).closed(around: [host.name])
     return closed.first { $0.host == host.name } ?? closed.first
@@ -88,7 +88,9 @@ extension PlanExecution {
   }
 
   /// Says in a failure why the member did not come up, as its own host knows it, and what helps.
-  func explain(_ failure: inout RunFailure, _ session: HostSession, in stage: Stage.ID) async {
+  func explain(_ failure: inout RunFailure, after error: HostProgramError, _ session: HostSession, in stage: Stage.ID)
+    async
+  {
     guard let diagnosis = plan.diagnoses?[session.host.name] else {
       failure.fix = "look at etcd's log on the host; once it is fixed, run the same command again to continue"
       return
@@ -102,9 +104,9 @@ extension PlanExecution {
     if let own = trouble.failure, !failure.why.contains(own) { failure.why += "; \(own)" }
     if let reason = trouble.reason {
       failure.why += "; its log says: \(reason)"
-    } else if !HostProgramError.saysMemberAnswers(failure.why) {
+    } else if error.waitFailure != .unhealthy {
       failure.fix =
-        "no log gives a reason: check the host itself (journalctl -e, dmesg), then run the same command again to go on"
+        "no log gives a reason: check the host itself (journalctl -e, dmesg), then run the same command again to continue"
     }
     if let fix = trouble.logged?.fix(then: "run the same command again"), !fix.isEmpty { failure.fix = fix }
     guard trouble.isDataDamaged, startsMembersOnTheirData(stage) else { return }

@@ -3,7 +3,7 @@ extension PlanExecution {
   func receive(_ upload: SnapshotUpload, on host: String, _ stage: Stage.ID) async throws(RunFailure) {
     guard let source = settings.snapshotSource else {
       throw RunFailure(
-        host: host, stage: stage, code: "snapshot.file", what: "there is no snapshot to restore",
+        host: host, stage: stage, code: .snapshotFile, what: "there is no snapshot to restore",
         why: "a saved plan does not contain it", fix: "make a new plan, with the file: quorate restore FILE")
     }
     guard let session = sessions[host] else { throw RunFailure.notConnected(host, stage: stage) }

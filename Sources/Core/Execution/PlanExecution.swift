@@ -1,12 +1,14 @@
-/// One carrying out of a plan. A stage begins when the stages it names are finished on every host.
+/// One execution of a plan. A stage begins when the stages it names are finished on every host.
 struct PlanExecution: Sendable {
   let plan: Plan
-  let settings: ClusterRun.Settings
+  let settings: RunSettings
   let sessions: [String: HostSession]
   let stop: StopSignal
   /// What single stages use instead of the run's own.
   var overrides: [Stage.ID: StageOverride] = [:]
-  /// What the user should know that keeps nothing from being done.
+  /// The objects of a snapshot that are put back.
+  var selectedObjects: SelectedObjects?
+  /// Warnings, which do not stop the run.
   let warnings = RunWarnings()
   /// Whether the restored members have the same data.
   let comparison = SharedAttempt()
@@ -19,7 +21,7 @@ struct PlanExecution: Sendable {
     (plan.stages.first { $0.id == id }?.rules ?? StageKind.of(id).rules).contains(rule)
   }
 
-  /// What became of a stage.
+  /// The result of a stage.
   fileprivate struct StageResult: Sendable {
     var stage: Stage.ID
     var failures: [RunFailure] = []
@@ -36,7 +38,7 @@ struct PlanExecution: Sendable {
     var outputsOfCommands: [Stage.ID: [String: String]] = [:]
   }
 
-  /// What became of one host's steps.
+  /// The result of one host's steps.
   struct HostResult: Sendable {
     var slots = SlotValues()
     /// What the user's commands wrote.
@@ -232,7 +234,7 @@ struct PlanExecution: Sendable {
       return .success(())
     } catch {
       var failure = RunFailure(error, doing: "leave keys on", host: host, stage: stage)
-      if failure.subject == .host(.unexpected) { failure.code = "host.changed" }
+      if failure.subject == .host(.unexpected) { failure.code = FindingCode.hostChanged.rawValue }
       failure.fix = "run the same command again: it makes new requests there, with new keys"
       return .failure(failure)
     }
@@ -247,7 +249,7 @@ struct PlanExecution: Sendable {
     let answers = await withTaskGroup(of: (String, Result<HostResult, RunFailure>).self) { group in
       for (index, host) in stage.hosts.enumerated() {
         group.addTask {
-          if stage.rules.contains(.firstGoesAhead), index > 0 { try? await Task.sleep(for: Self.headStart) }
+          if stage.rules.contains(.firstGoesAhead), index > 0 { await settings.clock.pause(Self.headStart) }
           return (host.host, await runSteps(of: host, stage.id, slots))
         }
       }
@@ -266,7 +268,7 @@ struct PlanExecution: Sendable {
   /// Members are brought up to date together only if none serves; some may have come back since the plan was made.
   private func servingAgain(_ stage: Stage) async -> RunFailure? {
     let all = await observe().members
-    // Who answers that it is not healthy may be electing.
+    // A member that reports itself unhealthy may be in an election.
     let members = all.filter { member in
       if case .unreachable = member.health { return member.status != nil || member.memberList != nil }
       return true
@@ -276,7 +278,7 @@ struct PlanExecution: Sendable {
       return nil
     }
     return RunFailure(
-      stage: stage.id, code: "gate.closed", what: "the hosts must not be changed all at once now",
+      stage: stage.id, code: .gateClosed, what: "the hosts must not be changed all at once now",
       why: "members answer again: \(members.map(\.host).joined(separator: ", "))",
       fix: "make a new plan: it changes one member at a time")
   }
@@ -347,7 +349,7 @@ struct PlanExecution: Sendable {
 }
 
 extension PlanExecution.StageResult {
-  /// How it ended, in a word.
+  /// Its outcome.
   fileprivate var outcome: String { !failures.isEmpty ? "failed" : isStopped ? "interrupted" : "done" }
 
   fileprivate mutating func take(_ own: PlanExecution.HostResult, of host: String) {
@@ -364,6 +366,6 @@ extension RunFailure {
     isOfLostHost || [.host(.changed), .host(.notPrepared), .host(.spared)].contains(subject)
   }
 
-  /// Whether the files are in place, and the member is not as it should be.
+  /// Whether the files are in place, but the member is not in the expected state.
   fileprivate var tellsOfMember: Bool { subject == .host(.awaiting) || subject == .host(.notServed) }
 }

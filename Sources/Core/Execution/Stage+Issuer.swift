@@ -39,7 +39,7 @@ extension Stage {
 }
 
 extension Step {
-  /// Whether it is a command of the user's own.
+  /// Whether it is a user's command.
   var isCommand: Bool {
     switch self {
     case .run, .runHere: true

@@ -22,7 +22,7 @@ struct StepCompiler {
   /// Compiles steps.
   ///
   /// - Parameters:
-  ///   - holder: Who holds the lock; the program checks that this is still true.
+  ///   - holder: The lock's holder; the program checks that it still holds the lock.
   ///   - despiteAlarms: Whether there may be an alarm meanwhile, so that no member is healthy: a member that answers
   ///     is enough then.
   ///   - keepsStaged: Whether staged copies stay until the member shows them; false if none of the files is for the
@@ -73,7 +73,7 @@ struct StepCompiler {
         add(.trusts(endpoint, authorities: authorities, layout: layout, seconds: Self.servedSeconds), index)
       case .awaitServed(let endpoint, let certificate):
         add(.served(endpoint, certificate: certificate, seconds: Self.servedSeconds), index)
-      // Not the host's matter: steps are split there.
+      // These do not run on the host: the steps are split here.
       case .etcd, .receive, .runHere: break
       // The steps after it do what it says.
       case .install: break
@@ -93,7 +93,7 @@ struct StepCompiler {
       first.operations[index] = .await(
         endpoint, seconds: seconds, restarted: false, despiteAlarms: alarms, instance: instance,
         unchangedAfter: unchanged, failure: failure)
-      // What is done already gives way to the check of the lock.
+      // The finished operations are replaced by a check of the lock.
       rest.operations.replaceSubrange(..<index, with: repeatElement(operations[0], count: index))
       return (first, rest)
     }

@@ -1,4 +1,4 @@
-/// How far a host's turn got before it failed. Only that much is taken back.
+/// How far a host's turn got before it failed. Only that much is rolled back.
 struct TurnProgress {
   /// How many of the turn's ``HostSteps/ownSteps`` may have changed the host, a failed one included.
   private(set) var begun = 0
@@ -57,9 +57,6 @@ extension HostSteps {
 }
 
 extension Step {
-  /// Whether it waits until the member is healthy.
-  var awaitsHealth: Bool { if case .awaitHealth = self { true } else { false } }
-
   fileprivate var isOwn: Bool {
     switch self {
     case .etcd, .receive, .run, .runHere: false

@@ -1,6 +1,6 @@
 /// Takes the kube-apiserver's client pair from the first host to where control planes look for it.
 struct ClientFilesExport {
-  let settings: ClusterRun.Settings
+  let settings: RunSettings
   /// The open connections, by host name.
   let sessions: [String: HostSession]
 
@@ -17,7 +17,7 @@ struct ClientFilesExport {
   func read() async throws(RunFailure) -> ClientFiles {
     guard let host = settings.spec.hosts.first, let session = sessions[host.name] else {
       throw RunFailure(
-        code: "transport.unreachable", what: "the first host is not connected", why: "an earlier attempt failed")
+        code: .transportUnreachable, what: "the first host is not connected", why: "an earlier attempt failed")
     }
     try Self.checkClientPair(of: settings.spec)
     let layout = host.layout
@@ -27,7 +27,7 @@ struct ClientFilesExport {
     var answer: HostAnswer
     do {
       answer = try await session.perform(
-        [.files(limit: CoreProbes.fileLimit, paths: [paths.0, paths.1, paths.2])], timeoutSeconds: 30)
+        [.files(limit: Probe.fileLimit, paths: [paths.0, paths.1, paths.2])], timeoutSeconds: 30)
     } catch { throw RunFailure(error, doing: "read the client pair of", host: host) }
     defer { answer.wipe() }
     guard case .files(let found)? = answer.replies.first else {
@@ -83,7 +83,7 @@ struct ClientFilesExport {
     do {
       var answer = try await session.perform(
         [
-          .files(limit: CoreProbes.fileLimit, paths: paths),
+          .files(limit: Probe.fileLimit, paths: paths),
           .files(limit: 0, paths: folders + [manifest, layout.staticPodManifest, layout.quorateFolder, mark]),
         ], timeoutSeconds: 30)
       defer { answer.wipe() }
@@ -99,7 +99,7 @@ struct ClientFilesExport {
     let others = paths.filter { seen[$0] != nil && isSame[$0] != true }
     guard others.isEmpty || seen[manifest] == nil || seen[layout.staticPodManifest] == nil else {
       throw RunFailure(
-        host: host.name, code: "host.kubernetes-node",
+        host: host.name, code: .hostKubernetesNode,
         what: "\(host.name) is a control-plane node with kubeadm's own (stacked) etcd",
         why: "its member and its API server use these files, and would stop working with others",
         fix: "name only nodes whose kubeadm is set up for external etcd, or is not set up yet")

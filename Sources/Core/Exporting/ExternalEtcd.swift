@@ -44,6 +44,12 @@ extension ExternalEtcd {
   ///   - spec: The cluster. The configuration says which version its members run.
   ///   - kubeadm: The version of the control plane's kubeadm.
   public static func refusal(of spec: ClusterSpec, by kubeadm: Version) -> Finding? {
+    // The caller names no plugins, so only the bundled writer of member units can be recognised.
+    refusal(of: spec, by: kubeadm, manifests: spec.manifestWriter.plugin == "unit-file" ? .memberUnit : nil)
+  }
+
+  /// The same, for a manifest writer that writes this form.
+  package static func refusal(of spec: ClusterSpec, by kubeadm: Version, manifests: ManifestForm?) -> Finding? {
     guard let release = KubernetesRelease(kubeadm) else { return nil }
     let minimum = release.minimumExternalEtcd
     let named = spec.imageTag.flatMap { Version($0) } ?? spec.etcdVersion
@@ -51,7 +57,7 @@ extension ExternalEtcd {
     guard let etcd = named ?? usual, etcd < minimum else { return nil }
     let why = "it needs an external etcd of \(minimum) or later: `kubeadm init` stops with ExternalEtcdVersion"
     // If etcd is a program installed on the hosts, the Kubernetes version does not determine its version.
-    if named == nil, spec.manifestWriter.plugin == "unit-file" {
+    if named == nil, manifests == .memberUnit {
       return Finding(
         .warning, code: "export.etcd-version", what: "kubeadm v\(kubeadm) may refuse this cluster", why: why,
         fix: "check with quorate status that every member runs etcd \(minimum) or later")

@@ -33,12 +33,12 @@ public struct HostImages: Sendable, Codable, Hashable {
 
 /// Brings container images to hosts that cannot fetch them.
 struct ImageDelivery {
-  let settings: ClusterRun.Settings
+  let settings: RunSettings
   /// The open connections, by host name.
   let sessions: [String: HostSession]
 
   /// The images each host needs, according to the plugins that describe and run its member.
-  func required(_ survey: ClusterRun.SurveyResult?) async throws(PluginError) -> [HostImages] {
+  func required(_ survey: ClusterSurvey?) async throws(PluginError) -> [HostImages] {
     var required: [HostImages] = []
     for host in settings.spec.hosts {
       if let survey, survey.observed[host.name] == nil { continue }

@@ -8,6 +8,8 @@ struct HostAnswer {
   let replies: [HostReply]
   /// The message of the operation that failed, which is the one after the last in ``replies``; nil if none failed.
   let failure: String?
+  /// Why a wait for a member failed; nil if no such wait did.
+  private(set) var waitFailure: WaitFailure?
   /// Whether the program ran to its end.
   let isComplete: Bool
 
@@ -32,7 +34,8 @@ struct HostAnswer {
     var failure: String?
     for (index, operation) in operations.enumerated() {
       let own = lines[index + 1] ?? []
-      if let failed = own.first(where: { $0.word == "failed" }) {
+      if let failed = own.first(where: { $0.word == "failed" || WaitFailure(rawValue: $0.word) != nil }) {
+        waitFailure = WaitFailure(rawValue: failed.word)
         failure = Self.words(bytes[failed.payload]).trimmed
         break
       }
@@ -147,7 +150,8 @@ struct HostAnswer {
         payload: 0..<0)
       position = lineEnd + 1
       switch line.word {
-      case "stats", "names", "answer", "answers", "held", "waiting", "working", "failed", "status":
+      case "stats", "names", "answer", "answers", "held", "waiting", "working", "failed", "down", "timeout",
+        "unhealthy", "status":
         // A status comes before the length, a path after it.
         let fields = bytes[line.rest].split(separator: 32, maxSplits: 1, omittingEmptySubsequences: false)
         let field = line.word == "status" ? fields.last : fields.first

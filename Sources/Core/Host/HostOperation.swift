@@ -180,22 +180,7 @@ extension HostCommand {
   }
 }
 
-/// Why the program on a host did not do everything it was asked.
-public struct HostProgramError: Error, Sendable, Hashable {
-  /// The host's name.
-  public var host: String
-  /// The operation that failed, by its name.
-  public var operation: String
-  /// Its index in the request, from 0. Everything before it was done.
-  public var index: Int
-  /// What happened.
-  public var why: String
-
-  /// Makes an error.
-  public init(host: String, operation: String, index: Int, why: String) {
-    self.host = host
-    self.operation = operation
-    self.index = index
-    self.why = why
-  }
+extension Probe {
+  /// The largest certificate, key or configuration file that is read, in bytes.
+  static let fileLimit = 65_536
 }

@@ -12,8 +12,8 @@ struct HostSession: Sendable {
   /// How often a host is asked whose files change while they are read.
   private static let attempts = 10
 
-  /// Carries out operations in order, in one command. If they only look, and a file was replaced between the look at its size
-  /// and the reading of its content, the answer cannot be taken apart, and the host is asked again.
+  /// Carries out operations in order, in one command. If they only read, and a file was replaced between the check of its size
+  /// and the reading of its content, the answer cannot be parsed, and the command is retried.
   ///
   /// - Returns: One reply for each operation, and the raw output they refer to, which the caller must wipe.
   /// - Throws: ``TransportError``, or ``HostProgramError``, which says which operation failed. Those before it were
@@ -44,10 +44,12 @@ struct HostSession: Sendable {
       // What was read before the failure may hold keys.
       defer { answer.wipe() }
       let index = answer.replies.count
-      throw HostProgramError(
+      var error = HostProgramError(
         host: host.name, operation: index < operations.count ? operations[index].wire.name : "end", index: index,
         why: answer.failure.map { Self.explained($0, by: reply) }
           ?? "the host's program ended early: \(Self.describe(reply))")
+      error.waitFailure = answer.waitFailure
+      throw error
     }
     return answer
   }

@@ -38,7 +38,7 @@ for operation; do :; done
 reply() { printf '%s %s\n' "$n" "$*"; }
 # An answer with text: the text's length in bytes, and the text after the line.
 answer() { printf '%s %s %s\n%s\n' "$n" "$1" "${#2}" "$2"; }
-failed() { answer failed "$1"; exit 1; }
+failed() { answer "${2:-failed}" "$1"; exit 1; }
 # The nonce follows the bytes of an operator's file. It shows that no more bytes came than announced.
 sealed() { [ "$(head -c $((${#nonce} + 1)) | tr -d '\000')" = "$nonce" ]; }
 # Whether this program's run still holds the lock. Always true if the program needs no lock. The waits below check the
@@ -599,7 +599,7 @@ END
             [ "$unchanged" = never ] || [ "$SECONDS" -lt "$unchanged" ] || exit 0
             # Telling instances apart starts several programs, and the new one needs longer than this to start.
             last="the member was not restarted" pause=0.25 ;;
-          *) last="the member says: $body" ;;
+          *) last="+the member says: $body" ;;
           esac
         elif [ "${#failure[@]}" -gt 0 ] && [ "$SECONDS" -ge "$look" ]; then
           # Said twice: the first time it may still be about the start before. Asking takes a host a twentieth of a second.
@@ -617,8 +617,10 @@ END
         read -r -t "$pause" -u "${silence:-0}" || [ "$?" -gt 128 ] || sleep "$pause"
       done' "$host" "$port" "$before" "$instance" "$well" "$unchanged" "$@" </dev/null 2>/dev/null; echo "|$?")
     [ "${output##*|}" != 3 ] || failed "this run no longer holds the lock"
-    [ "${output##*|}" != 4 ] || failed "the member does not come up: ${output%|*}"
-    [ "${output##*|}" = 0 ] || failed "not healthy after $limit s: ${output%|*}"
+    [ "${output##*|}" != 4 ] || failed "the member does not come up: ${output%|*}" down
+    # A plus sign marks the member's own answer.
+    case $output in +*) output=${output#+} how=unhealthy ;; *) how=timeout ;; esac
+    [ "${output##*|}" = 0 ] || failed "not healthy after $limit s: ${output%|*}" "$how"
     reply ok
     ;;
   served) # ENDPOINT CERTIFICATE SECONDS: until who listens there shows this certificate in the handshake

@@ -1,12 +1,10 @@
-/// What a verb is to everything else: the one place that knows it. The type is what the verb is asked for.
+/// A verb, as the rest of Core sees it. The conforming type is the verb's request.
 ///
-/// Its folder has the request, the stages that only its plans have, which findings matter to it, and the plan. Runs, plans,
+/// Its folder has the request, which findings matter to it, and the plan. Runs, plans,
 /// reports and the command line know ``traits`` and stages, and no verb.
 protocol Operation: Sendable, Codable, Hashable {
   /// What its plans are for.
   static var goal: Goal { get }
-  /// The stages that its plans may have, in their order.
-  static var stages: [StageKind] { get }
   /// Whether the members that its plans start have the data that they had before.
   static var keepsData: Bool { get }
 
@@ -15,7 +13,7 @@ protocol Operation: Sendable, Codable, Hashable {
   /// - Parameter isPart: Whether something was left out, which is reported next.
   static func nothingToDo(in cluster: String, isPart: Bool) -> String
 
-  /// What a run that did not come to its end means for the cluster; nil: what the stages say is all.
+  /// What an unfinished run means for the cluster; nil: what the stages say is all.
   static func standing(of plan: Plan, after report: RunReport) -> OperationStanding?
 
   /// What a run must know of it.
@@ -23,7 +21,7 @@ protocol Operation: Sendable, Codable, Hashable {
   /// The request that checks afterwards that nothing is left to do; nil: the same one.
   var afterwards: PlanRequest? { get }
 
-  /// Whether something that was found matters to it.
+  /// How a finding affects it.
   func relevance(of finding: Finding, in cluster: PlanInput) -> Relevance
 
   /// Determines which cluster the hosts will belong to, if it is another one afterwards.
@@ -32,27 +30,27 @@ protocol Operation: Sendable, Codable, Hashable {
   /// Asks the hosts for what it must know beyond the survey.
   ///
   /// - Returns: The request, with nothing left open.
-  func completed(by run: ClusterRun, _ cluster: inout PlanInput) async throws -> any Operation
+  func completed(by assessment: ClusterAssessment, _ cluster: inout PlanInput) async throws -> any Operation
 
   /// Its plan: a pure function.
   func plan(for cluster: PlanInput) -> Plan
 }
 
-/// What something that was found is to a verb.
+/// How a finding affects a verb.
 enum Relevance: Sendable, Hashable {
   /// It counts as it was found: an error stops the verb.
   case counts
   /// It stops nothing, and is shown as a warning with what to do about it.
   case told(fix: String)
-  /// It is nothing to it.
+  /// It does not concern the verb.
   case irrelevant
 }
 
-/// What a run that did not come to its end means for the cluster.
+/// What an unfinished run means for the cluster.
 package struct OperationStanding: Sendable, Hashable {
   /// In words, as the last part of the state that things are in.
   package var text: String
-  /// Whether everything was done that matters: the same command would do it once more.
+  /// Whether everything was done that matters: the same command would repeat it.
   package var isOver: Bool
 }
 
@@ -81,11 +79,11 @@ extension Operation {
 
   func settle(_ identity: inout ClusterIdentity, by records: HostRecords) {}
 
-  func completed(by run: ClusterRun, _ cluster: inout PlanInput) async throws -> any Operation { self }
+  func completed(by assessment: ClusterAssessment, _ cluster: inout PlanInput) async throws -> any Operation { self }
 
   static func read(from decoder: any Decoder) throws -> any Operation { try Self(from: decoder) }
 
-  /// What was found that matters to it.
+  /// The findings that concern it.
   func findings(of cluster: PlanInput) -> [Finding] {
     cluster.findings.compactMap { finding in
       switch relevance(of: finding, in: cluster) {

@@ -4,7 +4,7 @@ package struct OperationTraits: Sendable, Hashable {
   var needsCertificates = false
   /// Whether certificates that members lack are made by it as well.
   var makesMissingPairs = false
-  /// Whether control-plane nodes are part of it as hosts are: one that cannot be reached is its own matter.
+  /// Whether control-plane nodes are part of it as hosts are: an unreachable one is handled like an unreachable host.
   package var includesControlPlane = false
   /// Whether its plans keep the API servers' endpoints in step with the members.
   package var pointsControlPlane = false
@@ -33,9 +33,9 @@ package struct OperationTraits: Sendable, Hashable {
   package var allowsUnreachableHosts = false
   /// Whether it is planned for the hosts that answer, and what keeps the others silent is a finding like any other.
   var goesOnWithoutSilentHosts = false
-  /// Whether each host is worked on for its own sake: one that is in trouble is left out, and keeps no other from its turn.
+  /// Whether hosts are handled independently: a faulty one is skipped, and does not block the others.
   package var goesHostByHost = false
-  /// Whether it takes data away that clients were told is kept: the user is asked for the cluster's name.
+  /// Whether it discards acknowledged writes: the user is asked for the cluster's name.
   package var losesData = false
   /// Whether a plan has nothing left to do when it is made again after it was carried out. If false, the same request
   /// does the same again, and only the members' health is checked at the end.

@@ -27,7 +27,7 @@ extension Plan {
   }
 }
 
-/// What a verb is asked that has no case of its own in ``PlanRequest``.
+/// The request of a verb that has no case in ``PlanRequest``.
 public struct OperationRequest: Sendable, Codable, Hashable {
   let operation: any Operation
 

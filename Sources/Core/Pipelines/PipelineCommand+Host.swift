@@ -48,7 +48,7 @@ extension PipelineCommand {
         ("ETCDCTL_API", "3"), ("ETCDCTL_ENDPOINTS", host.clientURL), ("ETCDCTL_CACERT", layout.authorityCertificate),
         ("ETCDCTL_CERT", layout.certificate(.healthcheckClient)), ("ETCDCTL_KEY", layout.key(.healthcheckClient)),
       ]
-    // One that may fail, or take too long, says so itself: the program on the host ends with the first command that fails.
+    // One that may fail, or take too long, reports that itself: the program on the host ends with the first command that fails.
     let tolerant =
       mayFail
       ? ["sh", "-c", #"timeout -k 5 "$@" || echo "(ended with status $?)""#, "sh", "\(timeoutSeconds)"] : []

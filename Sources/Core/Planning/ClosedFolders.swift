@@ -17,19 +17,3 @@ struct ClosedFolders {
       fix: "run this on the host: chmod o+x \(closed.map(ShellWord.quoted).joined(separator: " "))")
   }
 }
-
-extension ObservedFile {
-  /// Whether this is a folder that a user cannot pass. One that its group may pass does not count: the user may be in it, or
-  /// named in an access control list, which shows there as well (acl(5)).
-  func keepsOut(_ user: FileOwner) -> Bool {
-    kind == .folder && mode & 0o011 == 0 && owner.user != user.user && user.user != "root"
-  }
-}
-
-extension String {
-  /// The folders that a path is in, the outermost first, without `/`.
-  var foldersAbove: [String] {
-    let names = split(separator: "/").dropLast()
-    return names.indices.map { "/" + names[...$0].joined(separator: "/") }
-  }
-}

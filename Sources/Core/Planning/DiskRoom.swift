@@ -1,5 +1,5 @@
 /// Room on the hosts' disks. It is asked for by the steps that need it, on the file system that they write to: a member that
-/// runs needs none for new certificates, and another host's full disk is nothing to this one.
+/// runs needs none for new certificates, and another host's full disk does not concern this one.
 struct DiskRoom {
   let input: PlanInput
 
@@ -37,7 +37,7 @@ struct DiskRoom {
     let needed = Self.newMember + (joins ? Int(input.membership?.databaseSize ?? 0) : 0)
     guard free < needed else { return nil }
     return Finding(
-      .error, code: "host.disk", host: host.host.name,
+      .error, code: .hostDisk, host: host.host.name,
       what: "\(free >> 20) MiB are free where etcd's data will be (\(host.host.layout.dataFolder)), and etcd needs "
         + "\(needed >> 20) to start with",
       why: "etcd exits when it cannot write", fix: "free some space, or set dataFolder to another disk")
@@ -60,7 +60,7 @@ struct DiskRoom {
   private func full(_ host: HostInput, needed: Int) -> Finding? {
     guard let free = host.observed.freeBytesForFiles, free < needed else { return nil }
     return Finding(
-      .error, code: "host.disk", host: host.host.name,
+      .error, code: .hostDisk, host: host.host.name,
       what:
         "\(free >> 10) KiB are free on the disk of \(host.host.layout.kubernetesFolder), and \(needed >> 10) are "
         + "needed",

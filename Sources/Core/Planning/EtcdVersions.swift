@@ -24,7 +24,7 @@ struct EtcdVersions {
     return input.hosts.filter { runsOtherProgram($0) && input.keepsProgram($0) }.compactMap { host in
       guard let running = runningVersions[host.host.name], let wanted = host.etcdVersion else { return nil }
       return Finding(
-        .note, code: "etcd.program", host: host.host.name,
+        .note, code: .etcdProgram, host: host.host.name,
         what: "the member runs etcd \(running), but the host now has \(wanted) installed",
         why: "it uses the new one after its next restart")
     }
@@ -179,7 +179,7 @@ struct EtcdVersions {
     let sound = UpgradePath.sound(like: wanted)
     return [
       Finding(
-        .warning, code: "etcd.faulty-release", what: "the members would run etcd \(wanted)", why: fault.why,
+        .warning, code: .etcdFaultyRelease, what: "the members would run etcd \(wanted)", why: fault.why,
         fix: host.programDecidesVersion
           ? "install a later release on the hosts first, such as \(sound)"
           : "set another one: `etcd: {version: \(sound)}`"
@@ -197,7 +197,7 @@ struct EtcdVersions {
     else { return [] }
     return [
       Finding(
-        .warning, code: "etcd.faulty-release", what: "members run etcd \(running)", why: fault.why,
+        .warning, code: .etcdFaultyRelease, what: "members run etcd \(running)", why: fault.why,
         fix: "quorate upgrade --to \(UpgradePath.sound(like: running))")
     ]
   }

@@ -1,4 +1,4 @@
-/// The etcd flags in which an existing file differs from the wanted one, for people to read; a file that is not a
+/// The etcd flags in which an existing file differs from the wanted one, for display to read; a file that is not a
 /// manifest has none.
 struct FlagDifferences {
   /// `: --initial-cluster-state is new, not existing; --initial-cluster-token is missing`; empty if no flag differs.

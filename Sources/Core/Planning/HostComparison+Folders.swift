@@ -15,7 +15,7 @@ extension HostComparison {
     return steps
   }
 
-  /// Nil if it is as it should be. A link belongs to the user, and is left alone.
+  /// Nil if nothing is wrong. A link belongs to the user, and is left alone.
   private func step(for folder: DesiredFolder, _ host: HostInput) -> Step? {
     let owner = folder.owner ?? host.service.owner
     let seen = host.seen(folder.path)

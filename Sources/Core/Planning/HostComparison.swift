@@ -377,11 +377,6 @@ extension HostInput {
   }
 }
 
-extension String {
-  /// The part before the last slash.
-  var parentFolder: String { lastIndex(of: "/").map { String(self[..<$0]) } ?? "" }
-}
-
 extension ObservedFile {
   /// The fingerprint of a file that an earlier stage of the same plan writes.
   static let planned = "planned"

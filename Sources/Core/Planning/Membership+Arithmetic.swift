@@ -1,5 +1,10 @@
-/// Whether the cluster keeps its quorum while members come and go, counted change by change, and told in words.
+/// Whether the cluster keeps its quorum while members come and go, counted and explained change by change.
 extension Membership {
+  /// What to try if too few members serve for one to be taken out or added.
+  static let lostQuorumFix =
+    "start the other members (quorate apply does that, quorate health says why one does not start); if their data is "
+    + "damaged or gone too, restore the cluster from a snapshot or from one member: quorate restore --help"
+
   /// The voters of a moment.
   private struct Voters {
     /// All, and those that serve: members by their ids, new ones by their hosts.
@@ -39,7 +44,7 @@ extension Membership {
     guard !serving.isEmpty else {
       findings.append(
         Finding(
-          .error, code: "etcd.quorum-lost", what: "the cluster has lost its quorum: no member can be added or removed",
+          .error, code: .etcdQuorumLost, what: "the cluster has lost its quorum: no member can be added or removed",
           why: "of \(Self.count(facts.voters.count)), \(ClusterFacts.quorum(of: facts.voters.count)) must serve, and "
             + "none reports that it does",
           fix: "start the members that still have their data; if too many have lost theirs, restore the cluster from a "
@@ -93,7 +98,7 @@ extension Membership.Removal {
   fileprivate func fix(isLast: Bool) -> String {
     switch reason {
     case .rebuilt, .dataLost:
-      return MembershipStages.lostQuorumFix
+      return Membership.lostQuorumFix
     case .notConfigured, .neverStarted:
       return isLast
         ? "the last member cannot be removed: to remove etcd from its host, use quorate reset"

@@ -1,4 +1,4 @@
-/// Who is a member against whose hosts the configuration has: who is taken out and who joins, in which order, and whether
+/// The members compared with the configuration's hosts: which are removed and which join, in which order, and whether
 /// the cluster keeps its quorum all the way.
 ///
 /// Members that are down leave first, because etcd adds no member while a voter is not connected (etcd `server.go`,
@@ -163,7 +163,7 @@ struct Membership: Sendable {
       && facts.clusterID != nil
   }
 
-  /// Whether a member is made again now. A learner is on its way already: an earlier run was interrupted.
+  /// Whether a member is made again now. A learner is already joining: an earlier run was interrupted.
   private mutating func isDue(
     _ rebuilding: RebuildRequest, _ member: EtcdMember, _ host: HostSpec, _ facts: ClusterFacts
   ) -> Bool {
@@ -189,7 +189,7 @@ extension HostSpec {
     self.init(name: member.label, peerURL: member.peerURLs.first, clientURL: member.clientURLs.first, like: other)
   }
 
-  /// What a member's URLs say of the host that it runs on, likewise.
+  /// The same for the host in a member's URLs.
   init?(name: String, peerURL: String?, clientURL: String? = nil, like other: HostSpec?) {
     func endpoint(_ url: String?) -> (IPAddress, UInt16)? {
       guard let url, let mark = url.firstRange(of: "://"), let colon = url.lastIndex(of: ":"), colon > mark.upperBound,
@@ -206,5 +206,19 @@ extension HostSpec {
     self.init(
       name: name, address: peer.0, root: other?.root, ports: ports,
       dataFolder: other?.dataFolder ?? "/var/lib/etcd")
+  }
+}
+
+/// Which member is made again from the other members' data.
+public struct RebuildRequest: Sendable, Codable, Hashable {
+  /// Its host, by name.
+  public var host: String
+  /// Whether that is done to a member that serves as well.
+  public var evenIfHealthy: Bool
+
+  /// Makes a request.
+  public init(host: String, evenIfHealthy: Bool = false) {
+    self.host = host
+    self.evenIfHealthy = evenIfHealthy
   }
 }

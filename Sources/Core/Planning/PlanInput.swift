@@ -31,7 +31,7 @@ struct PlanInput: Sendable {
   var membership: Membership?
   /// Members whose address or data folder is another one than the configuration's.
   var moves = MemberMoves()
-  /// Hosts whose members end at every start, and are worth another one now.
+  /// Hosts whose members exit at every start, and are retried now.
   var retrying: Set<String> = []
   /// Hosts that leave the configuration and can be reached.
   var departing: [DepartingHost] = []
@@ -41,6 +41,8 @@ struct PlanInput: Sendable {
   var observation = ClusterObservation(members: [])
   /// What is put on hosts because they lack it, by host name.
   var installations: [String: PlannedInstallation] = [:]
+  /// The objects of a snapshot that are put back.
+  var selectedObjects: SelectedObjects?
   /// Whether the run has a source of programs.
   var hasSupply = false
   /// The programs that get another version at their members' turns, by host name. Everything else about these hosts is as it will
@@ -173,4 +175,23 @@ extension PlanInput {
           + "new CA: quorate certs rotate-ca")
     ]
   }
+}
+
+extension HostInput {
+  /// When the member was paused; nil if it is not paused.
+  var pausedSince: Instant? { isHealthy ? nil : observed.pausedSince(host, service) }
+
+  /// The step that removes the record of a pause; none if there is no record.
+  var endingPause: [Step] {
+    let path = host.layout.pauseRecord
+    return seen(path).kind == .absent ? [] : [.remove(path: path, seen: seen(path), reasons: ["the pause is over"])]
+  }
+}
+
+/// A host that leaves the configuration, while it can be reached.
+struct DepartingHost: Sendable {
+  var host: HostSpec
+  var service: ServiceReply
+  /// Its member's record; nil if it has none, or if its data disk is not mounted: nothing is written there then.
+  var record: MemberRecord?
 }

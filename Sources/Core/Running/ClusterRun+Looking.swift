@@ -8,7 +8,7 @@ extension ClusterRun {
     await assessment.look(probes)
   }
 
-  /// Asks members from this side what their hosts could not ask them: with etcd's authentication on, its JSON gateway takes
+  /// Asks members from this machine if their hosts could not ask them: with etcd's authentication on, its JSON gateway takes
   /// no call, and hosts have nothing that speaks gRPC.
   ///
   /// - Parameter members: How each member is asked, by the name of a connected host: address, port, and client pair.
@@ -35,23 +35,23 @@ extension ClusterRun {
     await assessment.freshHashes(of: observation)
   }
 
-  /// Judges the cluster that a survey saw. A cluster that is well costs nothing more.
+  /// Judges the cluster that a survey saw. A healthy cluster needs no further request.
   ///
-  /// Members that may only be starting or electing are asked again every second until all is well or the patience is over. One
+  /// Members that may only be starting or electing are polled every second until they are healthy or the wait times out. One
   /// that says that it will not come up is not waited for, and its host is asked why.
   ///
   /// - Parameters:
   ///   - survey: What was seen.
   ///   - observation: The members among it, if more is known of them than the survey saw; nil: they are taken from it.
-  ///   - patience: How long members are waited for at most.
+  ///   - patience: The timeout for that wait.
   public func health(
     in survey: SurveyResult, _ observation: ClusterObservation? = nil, patience: Duration = .zero
-  ) async -> HealthLook {
+  ) async -> HealthCheckResult {
     await assessment.health(in: survey, observation, patience: patience)
   }
 
   /// Reports members that cannot read their data, as warnings before a plan that has changes: it
-  /// would start them in vain.
+  /// would start them to no effect.
   ///
   /// Only the hosts of members that do not answer are asked.
   ///
@@ -67,7 +67,7 @@ extension ClusterRun {
   /// Findings about the members themselves, when hosts are surveyed without making a plan: one that does not run,
   /// does not stay up, or belongs to another cluster.
   ///
-  /// - Throws: ``PluginError`` when the service manager cannot go on.
+  /// - Throws: ``PluginError`` when the service manager fails.
   public func memberFindings(_ survey: SurveyResult) async throws(PluginError) -> [Finding] {
     try await assessment.memberFindings(survey)
   }
@@ -78,15 +78,15 @@ extension ClusterRun {
   /// Whether etcd's own authentication is on; nil if no member says.
   package func authenticationState() async -> Bool? { await assessment.isAuthenticationEnabled() }
 
-  /// Looks at every certificate: on the hosts, which were surveyed; on control-plane nodes; on the operator's machine.
-  /// Members are asked for the certificates that they show, each by a handshake of its own through the transport.
+  /// Checks every certificate: on the hosts, which were surveyed; on control-plane nodes; on the operator's machine.
+  /// The certificates that members present are read from one handshake each, through the transport.
   ///
   /// - Parameters:
   ///   - survey: What the hosts answered.
   ///   - nodes: The control-plane nodes; those that are connected are looked at.
   ///   - exported: Folders on this machine that `quorate export certs` wrote to.
-  ///   - thresholds: From when on time that is left is worth a word; nil: what the certificates' validity says.
-  /// - Throws: ``PluginError`` when the service manager cannot go on; ``RunFailure`` when a file on this machine cannot be
+  ///   - thresholds: When to warn about expiry; nil: derived from the certificates' validity.
+  /// - Throws: ``PluginError`` when the service manager fails; ``RunFailure`` when a file on this machine cannot be
   ///   read.
   public func checkCertificates(
     _ survey: SurveyResult, nodes: [HostSpec] = [], exported: [String] = [],
@@ -98,7 +98,7 @@ extension ClusterRun {
   /// What on the hosts differs from the configuration, and what else was found of them. Hosts that could not be surveyed
   /// are left out.
   ///
-  /// - Throws: ``PluginError`` when a plugin cannot go on; ``RunFailure`` when a file on this machine cannot be read.
+  /// - Throws: ``PluginError`` when a plugin fails; ``RunFailure`` when a file on this machine cannot be read.
   public func drift(_ survey: SurveyResult) async throws -> (drift: [Drift], findings: [Finding]) {
     var known = survey
     known.failures = []

@@ -49,7 +49,7 @@ extension ClusterRun {
       })
     else {
       throw RunFailure(
-        host: host, code: "transport.unreachable", what: "cannot look at \(host)", why: "see the message above")
+        host: host, code: .transportUnreachable, what: "cannot look at \(host)", why: "see the message above")
     }
     return try await SnapshotTaking(settings: settings).take(
       fromCopyOn: member, input, to: descriptor, waiting: waiting)

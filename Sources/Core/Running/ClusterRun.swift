@@ -6,70 +6,16 @@
 /// ``execute(_:stop:overrides:after:)``, ``close()``; a run that only looks stops before it executes.
 public actor ClusterRun {
   /// What a run is given.
-  public struct Settings: Sendable {
-    /// What the user wants.
-    public var spec: ClusterSpec
-    /// Hosts that are no longer in the specification, and whose members leave. They need not be reachable.
-    public var otherHosts: [HostSpec]
-    /// Who does it.
-    public var plugins: PluginSet
-    /// Makes etcd clients on this side, for hosts that have no program that speaks TLS.
-    public var etcdClients: EtcdClientFactory
-    /// Keys and certificates.
-    public var toolkit: any CertificateToolkit
-    /// Seconds since 1970, as this machine's clock has it.
-    public var wallClock: @Sendable () -> Double
-    /// Who runs this, for the lock: user, machine, process, since when.
-    public var holder: String
-    /// Whether a cluster of one or two members may be interrupted.
-    public var acceptsDowntime: Bool
-    /// Whether a snapshot is taken before data or membership is changed.
-    public var takesSnapshot: Bool
-    /// The folder on this machine for such snapshots, which is made if it does not exist.
-    public var snapshotFolder: String?
-    /// The source of a snapshot to restore.
-    public var snapshotSource: SnapshotSource?
-    /// Single objects that are put back from a snapshot.
-    var selectedObjects: SelectedObjects?
-    /// The source of programs that hosts lack, or need in another version; nil: nothing is installed on them.
-    public var programSupply: (any ProgramSupply)?
-    /// How long one attempt to connect may take, in seconds; nil: what the transport's own setting says.
-    public var connectSeconds: Double?
-    /// Runs the commands that a pipeline has on this machine; nil: they fail.
-    public var operatorCommands: OperatorCommandRunner?
-    /// The folder that these start in: the configuration's; nil: the current one.
-    public var baseFolder: String?
-    /// Takes what happens.
-    public var report: @Sendable (RunEvent) -> Void
-
-    /// Makes settings.
-    public init(
-      spec: ClusterSpec, otherHosts: [HostSpec] = [], plugins: PluginSet, toolkit: any CertificateToolkit,
-      etcdClients: @escaping EtcdClientFactory,
-      wallClock: @escaping @Sendable () -> Double,
-      holder: String, acceptsDowntime: Bool = false, takesSnapshot: Bool = true,
-      snapshotFolder: String? = nil, connectSeconds: Double? = nil,
-      report: @escaping @Sendable (RunEvent) -> Void = { _ in }
-    ) {
-      self.spec = spec
-      self.otherHosts = otherHosts
-      self.plugins = plugins
-      self.toolkit = toolkit
-      self.etcdClients = etcdClients
-      self.wallClock = wallClock
-      self.holder = holder
-      self.acceptsDowntime = acceptsDowntime
-      self.takesSnapshot = takesSnapshot
-      self.snapshotFolder = snapshotFolder
-      self.connectSeconds = connectSeconds
-      self.report = report
-    }
-  }
+  public typealias Settings = RunSettings
+  /// What all hosts answered.
+  public typealias SurveyResult = ClusterSurvey
 
   /// What the run was given; the specification's version is filled in once the hosts were asked for it.
   private(set) var settings: Settings
   /// The way to the hosts.
   let session: ClusterSession
+  /// The objects of a snapshot that are put back.
+  private var selectedObjects: SelectedObjects?
   /// Whether this run has installed what hosts lacked. It does so once: what is still missing then is an error.
   private var hasInstalled = false
   /// Why control-plane nodes cannot be reached, by name. They are tried once in a run.
@@ -89,7 +35,7 @@ public actor ClusterRun {
 
   /// Connects to hosts, all at once.
   ///
-  /// - Parameter hosts: Which ones, also such that are not the cluster's; nil: all that the run has to do with.
+  /// - Parameter hosts: Which ones, in the cluster or not; nil: all hosts of the run.
   /// - Returns: A failure for each host that could not be reached.
   public func connect(to hosts: [HostSpec]? = nil) async -> [RunFailure] {
     let hosts = hosts ?? settings.spec.hosts + settings.otherHosts
@@ -109,16 +55,16 @@ public actor ClusterRun {
   /// Gives the locks back and closes every connection.
   public func close() async { await session.close() }
 
-  /// Takes hosts in that have something to do with the cluster although the configuration does not name them.
+  /// Adds hosts that belong to the cluster although the configuration does not name them.
   func include(_ hosts: [HostSpec]) { settings.otherHosts += hosts }
 
-  /// Lets such hosts alone again.
+  /// Drops such hosts again.
   func exclude(_ hosts: [HostSpec]) async {
     settings.otherHosts.removeAll { hosts.contains($0) }
     await session.disconnect(hosts)
   }
 
-  /// Takes hosts for such that cannot be reached: what was seen there is forgotten, and the connection closed.
+  /// Treats these hosts as unreachable: drops their survey results, and closes their connections.
   ///
   /// - Parameters:
   ///   - failures: Why, one a host.
@@ -158,7 +104,7 @@ public actor ClusterRun {
     return leftOut
   }
 
-  /// Looks at the locks of all connected hosts.
+  /// Reads the locks of all connected hosts.
   ///
   /// - Returns: What each host says, in the hosts' order; or why it could not be asked.
   public func lockStates() async -> [(host: HostSpec, state: Result<LockState, RunFailure>)] {
@@ -210,11 +156,12 @@ public actor ClusterRun {
 
   /// Makes the plan for a request from a survey.
   ///
-  /// - Throws: ``PluginError`` when a plugin cannot go on; ``RunFailure`` when a file on this machine cannot be read.
+  /// - Throws: ``PluginError`` when a plugin fails; ``RunFailure`` when a file on this machine cannot be read.
   public func plan(_ request: PlanRequest, survey: SurveyResult) async throws -> Plan {
     let survey = try await lookingAtControlPlane(survey, for: request)
     var input = try await PlanPreparation(assessment).inputDespiteSilence(of: survey, for: request)
     input.hasSupply = settings.programSupply != nil
+    input.selectedObjects = selectedObjects
     if request.traits.installsPrograms, !hasInstalled {
       if let supply = settings.programSupply {
         try await InstallationPreparation(assessment: assessment, supply: supply)
@@ -223,7 +170,7 @@ public actor ClusterRun {
         input.findings = input.findings.map(\.installingByThisCommand)
       }
     }
-    let completed = try await request.operation.completed(by: self, &input)
+    let completed = try await request.operation.completed(by: assessment, &input)
     var plan = completed.plan(for: input)
     if request.traits.exchangesPrograms || request.traits.changesMembers, !plan.onlyResumes,
       let supply = settings.programSupply
@@ -251,11 +198,11 @@ public actor ClusterRun {
   /// - Returns: A failure for each host that has changed.
   public func check(_ plan: Plan) async -> [RunFailure] { await plan.changedHosts(session.sessions) }
 
-  /// Takes what a restore restores.
+  /// Sets the snapshot to restore.
   public func restores(from source: SnapshotSource) { settings.snapshotSource = source }
 
-  /// Takes single objects of a snapshot, which are put back.
-  package func restores(_ objects: SelectedObjects) { settings.selectedObjects = objects }
+  /// Sets the objects of a snapshot to put back.
+  package func restores(_ objects: SelectedObjects) { selectedObjects = objects }
 
   /// Carries out a plan, under the locks of all hosts.
   ///
@@ -264,7 +211,7 @@ public actor ClusterRun {
   ///   - stop: Asked between steps whether the user wants to stop.
   ///   - overrides: What single stages use instead of the run's own plugins. Their connections are made before anything is
   ///     changed, and closed at the end.
-  ///   - earlier: What the first part ended with: the commands that follow the look at the members' health are carried
+  ///   - earlier: What the first part ended with: the commands that follow the health check are carried
   ///     out then.
   public func execute(
     _ plan: Plan, stop: StopSignal, overrides: [Stage.ID: StageOverride] = [:], after earlier: RunReport? = nil
@@ -273,7 +220,8 @@ public actor ClusterRun {
     // The gate asks them, also for a plan that was saved.
     await connectNodes()
     return await PlanExecution(
-      plan: plan, settings: settings, sessions: session.sessions, stop: stop, overrides: overrides
+      plan: plan, settings: settings, sessions: session.sessions, stop: stop, overrides: overrides,
+      selectedObjects: selectedObjects
     ).runConnectingStages(after: earlier)
   }
 }

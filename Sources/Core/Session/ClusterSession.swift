@@ -17,7 +17,7 @@ final class ClusterSession: Sendable {
   /// - Parameters:
   ///   - transport: Reaches the hosts.
   ///   - connectSeconds: How long one attempt to connect may take; nil: what the transport's own setting says.
-  ///   - holder: Who takes the locks.
+  ///   - holder: The holder to record in the locks.
   init(transport: any Transport, connectSeconds: Double?, holder: String) {
     self.transport = transport
     self.connectSeconds = connectSeconds
@@ -82,7 +82,7 @@ final class ClusterSession: Sendable {
   /// - Parameters:
   ///   - hosts: Which ones, by name; nil: all that are connected.
   ///   - leavesOut: Whether to continue without a host that cannot be asked for its lock.
-  ///   - awaiting: Told on which host the work of an ended run is waited for, and whose it is.
+  ///   - awaiting: Called with the host and the former holder when the work of an ended run is waited for.
   /// - Returns: A failure for each host that is left out; nothing may be changed there.
   /// - Throws: ``RunFailure`` with the code `run.locked` that names the holder. Every lock is given back then.
   func lock(

@@ -35,9 +35,9 @@ actor HostLock {
   ///
   /// - Parameters:
   ///   - session: The host's connection.
-  ///   - holder: Who takes it, since when, from where; shown to anyone who finds it taken.
+  ///   - holder: The user, time and machine; shown to anyone who finds the lock taken.
   ///   - seconds: How long the host may take to answer. It waits up to 45 seconds for what an ended run left at work.
-  ///   - awaiting: Told whose work that is, when the wait begins.
+  ///   - awaiting: Called with the former holder when that wait begins.
   /// - Throws: ``Held`` if another run has it; ``TransportError``, ``HostProgramError``.
   static func take(
     _ session: HostSession, holder: String, seconds: Double = 60,
@@ -111,7 +111,7 @@ actor HostLock {
     _ = await Self.end(of: program, within: seconds)
   }
 
-  /// How long the command may go on after the end of its input, in seconds.
+  /// How long the command may keep running after the end of its input, in seconds.
   static let endSeconds = 10.0
 
   /// Waits for the command's end. If a transport missed the end of its input, it is told to end it.
@@ -124,7 +124,7 @@ actor HostLock {
     return await program.value
   }
 
-  /// Reads until the program answered, or ended, or its time is up. Reading blocks: on a thread of its own.
+  /// Reads until the program answered, or ended, or the read times out. Reading blocks: on a thread of its own.
   private static func readUntilAnswered(
     _ descriptor: Int32, _ deadline: ContinuousClock.Instant, parse: ([UInt8]) -> HostAnswer?
   ) -> HostAnswer? {
@@ -156,12 +156,12 @@ extension HostLock.Held {
   func failure(on host: HostSpec) -> RunFailure {
     guard hasEnded else {
       return RunFailure(
-        host: host.name, code: "run.locked", what: "another run holds the lock on \(host.name)",
+        host: host.name, code: .runLocked, what: "another run holds the lock on \(host.name)",
         why: holder.isEmpty ? "it took the lock a moment ago, and has not written its name yet" : holder,
         fix: "wait until it has ended; if it is already gone, release its lock: quorate unlock")
     }
     return RunFailure(
-      host: host.name, code: "run.locked", what: "a step of an ended run is still working on \(host.name)",
+      host: host.name, code: .runLocked, what: "a step of an ended run is still working on \(host.name)",
       why: holder.isEmpty ? "the run left no name" : "it was started by \(holder)",
       fix: "wait for it; if it hangs, end it: quorate unlock")
   }

@@ -1,4 +1,4 @@
-/// What a host says of its lock: who is recorded as its holder, which processes have it, and when they last heard from
+/// The state of a host's lock: who is recorded as its holder, which processes have it, and when they last heard from
 /// the holder.
 public struct LockState: Sendable, Codable, Hashable {
   /// A process on the host that has the lock, or works under it.
@@ -112,7 +112,7 @@ public struct LockHolder: Sendable, Codable, Hashable, CustomStringConvertible {
 }
 
 extension ClusterSession {
-  /// Looks at the locks of hosts.
+  /// Reads the locks of hosts.
   ///
   /// - Returns: What each host says, in the hosts' order; or why it could not be asked.
   func lockStates(of hosts: [HostSpec]) async -> [(host: HostSpec, state: Result<LockState, RunFailure>)] {

@@ -1,7 +1,7 @@
 internal import Synchronization
 
 /// The operator's own way to a member, for calls that change something and for what a host cannot ask its member: an etcd
-/// client on this side, through a stream of the transport, with the host's own client pair in memory.
+/// client on this machine, through a stream of the transport, with the host's own client pair in memory.
 struct MemberAccess: Sendable {
   let makeClient: EtcdClientFactory
   /// Who holds the hosts' locks, for calls that change the cluster: the command that reads the client pair first
@@ -78,7 +78,7 @@ struct MemberAccess: Sendable {
     _ path: String, at endpoint: NetworkEndpoint, of session: HostSession, toolkit: any CertificateToolkit
   ) async throws {
     let answer = try await session.perform(
-      [.files(limit: CoreProbes.fileLimit, paths: [path])], timeoutSeconds: 30)
+      [.files(limit: Probe.fileLimit, paths: [path])], timeoutSeconds: 30)
     guard case .files(let found)? = answer.replies.first, let content = found[path]?.content else {
       throw RunFailure(
         host: session.host.name, code: "host.files", what: "cannot read \(path) on \(session.host.name)",
@@ -92,14 +92,14 @@ struct MemberAccess: Sendable {
     do throws(EtcdError) { shown = try await client.servedCertificate(verifying: true) } catch {
       await client.close()
       throw RunFailure(
-        host: session.host.name, code: "host.served",
+        host: session.host.name, code: .hostServed,
         what: "cannot tell which certificate \(endpoint) on \(session.host.name) presents", why: error.why,
         fix: error.fix.isEmpty ? "install openssl on the host, and run the same command again" : error.fix)
     }
     await client.close()
     guard shown.serial == wanted.serial else {
       throw RunFailure(
-        host: session.host.name, code: "host.served",
+        host: session.host.name, code: .hostServed,
         what: "\(endpoint) on \(session.host.name) does not present the certificate in \(path)",
         why: "its serial is \(shown.serial), not \(wanted.serial)", fix: "find out what listens there")
     }
@@ -114,7 +114,7 @@ struct MemberAccess: Sendable {
     var results: [Result<ServedCertificate, RunFailure>] = []
     for endpoint in endpoints {
       var result = await shown(at: endpoint, of: session, own)
-      // A pair whose halves do not belong together is refused on this side.
+      // A pair whose halves do not belong together is refused on this machine.
       if case .failure = result, !own.certificate.isEmpty { result = await shown(at: endpoint, of: session, .none) }
       results.append(result)
     }
@@ -131,7 +131,7 @@ struct MemberAccess: Sendable {
     do throws(EtcdError) { result = .success(try await client.servedCertificate(verifying: false)) } catch {
       result = .failure(
         RunFailure(
-          host: session.host.name, code: "host.served", what: "cannot tell which certificate \(endpoint) presents",
+          host: session.host.name, code: .hostServed, what: "cannot tell which certificate \(endpoint) presents",
           why: error.why, fix: error.fix))
     }
     await client.close()
@@ -180,7 +180,7 @@ struct MemberAccess: Sendable {
     let asked = Set([paths, adopted].compactMap(\.self).flatMap { [$0.0, $0.1, $0.2] }).sorted()
     let holding: [HostOperation] = holder.map { [.holding(file: layout.lockFile, holder: $0)] } ?? []
     var answer = try await session.perform(
-      holding + [.files(limit: CoreProbes.fileLimit, paths: asked)], timeoutSeconds: 30)
+      holding + [.files(limit: Probe.fileLimit, paths: asked)], timeoutSeconds: 30)
     defer { answer.wipe() }
     let found = if case .files(let found)? = answer.replies.last { found } else { [:] as HostReply.Files }
     // An adopted member has no pair of Quorate's yet.

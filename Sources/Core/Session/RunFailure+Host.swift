@@ -25,6 +25,6 @@ extension RunFailure {
 
   static func notConnected(_ host: String) -> RunFailure {
     RunFailure(
-      host: host, code: "transport.unreachable", what: "\(host) is not connected", why: "an earlier attempt failed")
+      host: host, code: .transportUnreachable, what: "\(host) is not connected", why: "an earlier attempt failed")
   }
 }

@@ -1,6 +1,6 @@
 internal import Glibc
 
-/// What an etcd that was restored from a snapshot has to say of its keys, read from the snapshot's own file.
+/// What an etcd restored from a snapshot must report about its keys, read from the snapshot's own file.
 ///
 /// Nothing here trusts etcd: how many keys there are, and what their hash is, comes from the file's pages.
 package struct RestoredKeys: Sendable {
@@ -81,7 +81,7 @@ package struct RestoredKeys: Sendable {
       }
     } catch {
       throw RunFailure(
-        code: "snapshot.file", what: "the snapshot cannot be read again", why: error.why, fix: "check the disk")
+        code: .snapshotFile, what: "the snapshot cannot be read again", why: error.why, fix: "check the disk")
     }
   }
 }

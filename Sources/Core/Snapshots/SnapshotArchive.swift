@@ -48,7 +48,7 @@ public struct SnapshotArchive: Sendable {
     /// Records of a cluster whose snapshot is gone: it was moved away, never came, or went while the store still had its record
     /// locked.
     ///
-    /// - Parameter now: This moment. A record is there before its snapshot, which may be on its way for hours: one of the last
+    /// - Parameter now: This moment. A record is there before its snapshot, whose upload may take hours: one of the last
     ///   day is left alone.
     public func abandoned(in series: SnapshotSeries, at now: Instant) -> [Entry] {
       entries.filter { entry in
@@ -67,7 +67,7 @@ public struct SnapshotArchive: Sendable {
   /// This machine's clock.
   package var now: @Sendable () -> Instant = { Instant(secondsSinceEpoch: Int64(time(nil))) }
 
-  /// Looks at a store.
+  /// Reads a store.
   public init(_ store: any SnapshotStore) { self.store = store }
 
   /// Finds the snapshots of a cluster.
@@ -248,7 +248,7 @@ public struct SnapshotArchive: Sendable {
     let file = open(path, O_RDONLY | O_CLOEXEC)
     guard file >= 0 else {
       throw RunFailure(
-        code: "snapshot.file", what: "cannot read \(path)", why: String(cString: strerror(errno)), fix: "check the path"
+        code: .snapshotFile, what: "cannot read \(path)", why: String(cString: strerror(errno)), fix: "check the path"
       )
     }
     defer { close(file) }
@@ -292,7 +292,7 @@ public struct SnapshotArchive: Sendable {
     }
     guard json != nil || !files.exists(path) else {
       throw RunFailure(
-        code: "snapshot.exists", what: "\(path) exists",
+        code: .snapshotExists, what: "\(path) exists",
         why: "without a record, nothing says whether it is the same one",
         fix: "if it is, name it instead: \(ShellWord.quoted(path)); if not, move it away")
     }
@@ -366,15 +366,15 @@ extension RunFailure {
     let code =
       switch error.code {
       case .absent: "snapshot.absent"
-      case .exists: "snapshot.exists"
+      case .exists: FindingCode.snapshotExists.rawValue
       case .busy: "snapshot.busy"
-      case .denied: "snapshot.denied"
-      case .locked: "snapshot.locked"
-      case .unreachable: "snapshot.unreachable"
-      case .damaged: "snapshot.damaged"
-      case .file: "snapshot.file"
+      case .denied: FindingCode.snapshotDenied.rawValue
+      case .locked: FindingCode.snapshotLocked.rawValue
+      case .unreachable: FindingCode.snapshotUnreachable.rawValue
+      case .damaged: FindingCode.snapshotDamaged.rawValue
+      case .file: FindingCode.snapshotFile.rawValue
       case .failed: "snapshot.store"
-      case .cancelled: "transport.cancelled"
+      case .cancelled: FindingCode.transportCancelled.rawValue
       }
     self.init(code: code, what: error.what, why: error.why, fix: error.fix)
   }

@@ -34,7 +34,7 @@ public struct SnapshotFile: Sendable {
     for _ in 0..<2 where pwrite(descriptor, zeros, zeros.count, off_t(size)) < 0 {
       let why = String(cString: strerror(errno))
       return RunFailure(
-        code: "snapshot.file", what: "cannot write the snapshot to \(path) on this machine",
+        code: .snapshotFile, what: "cannot write the snapshot to \(path) on this machine",
         why: "\(why), after \(size.bytesText)", fix: "make room on that disk, or save the snapshot to another one")
     }
     return nil
@@ -72,11 +72,5 @@ public struct SnapshotFile: Sendable {
   }
 
   /// Creates a folder and its missing parents, for this user only.
-  public static func makeFolders(_ path: String) {
-    var made = ""
-    for part in path.split(separator: "/") {
-      made += "/" + part
-      mkdir(made, 0o700)
-    }
-  }
+  public static func makeFolders(_ path: String) { OperatorFiles.makeFolders(path) }
 }

@@ -3,7 +3,7 @@ public struct SnapshotSeries: Sendable, Hashable {
   /// The ids of the cluster and of those that it replaced through restores. Empty if no snapshot is known to be of the
   /// cluster.
   public let clusterIDs: Set<String>
-  /// The clusters that it is a copy of. They may go on, and their later snapshots are their own.
+  /// The clusters that it is a copy of. They may still exist, and their later snapshots are their own.
   package private(set) var sources: [FormerCluster] = []
 
   /// Takes the ids of a cluster that is known.
@@ -36,7 +36,7 @@ public struct SnapshotSeries: Sendable, Hashable {
   }
 
   /// Takes what members and the hosts' records say. It has no ids if the hosts are blank, or none answers.
-  package init(of spec: ClusterSpec, in survey: ClusterRun.SurveyResult) {
+  package init(of spec: ClusterSpec, in survey: ClusterSurvey) {
     clusterIDs = survey.clusterIDs(spec)
     sources = spec.hosts.flatMap { survey.observed[$0.name]?.record($0.layout)?.formerClusters ?? [] }.filter {
       $0.isSource == true
@@ -80,7 +80,7 @@ extension [HostSpec] {
   }
 }
 
-extension ClusterRun.SurveyResult {
+extension ClusterSurvey {
   /// The ids of the cluster and of those that it replaced through restores, according to members and the hosts'
   /// records; empty if none answers.
   public func clusterIDs(_ spec: ClusterSpec) -> Set<String> {

@@ -1,8 +1,8 @@
 /// What a stored snapshot is. Everything that lists, counts, prunes or restores snapshots goes by this value.
 package enum SnapshotStanding: Sendable, Hashable {
-  /// A trial restore proved it, and nothing speaks against it.
+  /// A trial restore proved it, and no fault is known.
   case good
-  /// Nothing speaks against it, and it was never tried.
+  /// No fault is known, but it had no trial restore.
   case unproven
   /// A trial restore failed.
   case refuted(why: String)
@@ -27,7 +27,7 @@ package enum SnapshotStanding: Sendable, Hashable {
   /// What it is to the cluster that it was taken from.
   package var apartFromOwner: SnapshotStanding { if case .foreign(_, let there) = self { there } else { self } }
 
-  /// The word for it in JSON and metrics.
+  /// Its name in JSON and metrics.
   package var name: String {
     switch self {
     case .good: "good"
@@ -58,7 +58,7 @@ package enum SnapshotStanding: Sendable, Hashable {
 extension SnapshotStanding {
   /// Judges snapshots, each for its own cluster, by their records, sizes and proofs. No snapshot is read.
   ///
-  /// A date is only the word of one machine's clock. So it must not be in the future, and must agree with the hosts'
+  /// A date comes from one machine's clock. So it must not be in the future, and must agree with the hosts'
   /// clocks or with the order of revisions.
   ///
   /// - Returns: The standings, in the order of the entries.

@@ -23,7 +23,7 @@ public struct TakenSnapshot: Sendable, Hashable {
 
 /// Takes a snapshot of a member from the operator's machine.
 struct SnapshotTaking: Sendable {
-  let settings: ClusterRun.Settings
+  let settings: RunSettings
 
   func take(_ session: HostSession, to descriptor: Int32) async throws(RunFailure) -> TakenSnapshot {
     let host = session.host
@@ -57,7 +57,7 @@ struct SnapshotTaking: Sendable {
   /// The host's record of its member's identity.
   private func record(_ session: HostSession) async throws -> MemberRecord? {
     let path = session.host.layout.memberRecord
-    let answer = try await session.perform([.files(limit: CoreProbes.fileLimit, paths: [path])], timeoutSeconds: 30)
+    let answer = try await session.perform([.files(limit: Probe.fileLimit, paths: [path])], timeoutSeconds: 30)
     guard case .files(let found)? = answer.replies.first, let content = found[path]?.content else { return nil }
     return MemberRecord(json: answer.content(content))
   }
@@ -95,7 +95,7 @@ struct SnapshotTaking: Sendable {
 extension RunFailure {
   /// The failure for a snapshot that could not be taken.
   fileprivate init(_ error: EtcdError, of host: HostSpec) {
-    let code = error.code == .cancelled ? "transport.cancelled" : "etcd.\(error.code.rawValue)"
+    let code = error.code == .cancelled ? FindingCode.transportCancelled.rawValue : "etcd.\(error.code.rawValue)"
     self.init(
       host: host.name, code: code, what: "cannot take a snapshot of \(host.name)'s member", why: error.why,
       fix: error.fix.isEmpty ? "see `quorate status`; to ask another member, add --from HOST" : error.fix)

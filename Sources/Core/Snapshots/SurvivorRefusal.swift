@@ -1,4 +1,4 @@
-extension ClusterRun.SurveyResult {
+extension ClusterSurvey {
   /// Why the cluster must not be rebuilt from what one member has left; nil if it may be.
   ///
   /// - Parameters:

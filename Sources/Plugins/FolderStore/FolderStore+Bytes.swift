@@ -71,7 +71,7 @@ extension FolderStore {
   static func error(_ failure: RunFailure) -> SnapshotStoreError {
     let code: SnapshotStoreError.Code =
       switch failure.code {
-      case "snapshot.exists": .exists
+      case FindingCode.snapshotExists.rawValue: .exists
       case "snapshot.busy": .busy
       default: .file
       }

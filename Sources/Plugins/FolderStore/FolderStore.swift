@@ -12,7 +12,8 @@ public struct FolderStore: SnapshotStore {
         SchemaKey(
           "address", .string(form: TextForm.path), default: "the cluster's own in ~/.local/state/quorate/snapshots",
           example: "/srv/backups/prod", "The folder. It is made if it is missing.")
-      ])),
+      ])
+    ).with(.storesInLocalFolder),
     make: .snapshotStore { (settings, context) throws(PluginError) in
       guard let address = settings["address"].string else {
         throw PluginError(

@@ -12,7 +12,8 @@ public struct KubeadmWriter: ManifestWriter {
     descriptor: PluginDescriptor(
       id: "kubeadm", kind: .manifestWriter, version: "0.1.0",
       summary: "A static pod's manifest, as the host's own kubeadm writes it.", settings: SchemaObject(),
-      manifestForm: .staticPod),
+      manifestForm: .staticPod
+    ).with(.runsKubeadm),
     make: .manifestWriter { _, _ throws(PluginError) in KubeadmWriter() })
 
   /// Creates the writer. It has no settings.

@@ -16,7 +16,8 @@ public final class LocalTransport: Transport {
           "become", .oneOf(["none", "sudo"]), default: "none",
           "How commands become root. `sudo` needs a password only if sudo asks for one (--ask-become-pass, "
             + "--become-pass-fd).")
-      ])),
+      ])
+    ).with(.runsOnThisMachine),
     make: .transport { settings, context throws(PluginError) in
       LocalTransport(settings: settings, context: context)
     })

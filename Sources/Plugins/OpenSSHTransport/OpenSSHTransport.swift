@@ -14,7 +14,8 @@ public final class OpenSSHTransport: Transport {
     descriptor: PluginDescriptor(
       id: "openssh", kind: .transport, version: "1.0.0",
       summary: "Reaches hosts over SSH, with the system's ssh client.",
-      settings: OpenSSHSettings.schema),
+      settings: OpenSSHSettings.schema
+    ).with(.logsInAtEndpoint),
     make: .transport { settings, context throws(PluginError) in
       try OpenSSHTransport(settings: settings, context: context)
     })

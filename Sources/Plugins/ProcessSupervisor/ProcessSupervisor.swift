@@ -84,7 +84,7 @@ public struct ProcessSupervisor: ServiceManager {
       if !changed.isEmpty {
         reply.findings.append(
           Finding(
-            .note, code: "member.other-arguments", host: host.name,
+            .note, code: .memberOtherArguments, host: host.name,
             what: "the running member was started with other arguments than its unit file has: "
               + changed.joined(separator: ", "),
             fix: ""))
@@ -127,13 +127,15 @@ public struct ProcessSupervisor: ServiceManager {
     let reason = mark.map { state[$0.upperBound...] } ?? ""
     switch mark.map({ state[..<$0.lowerBound] }) ?? state {
     case "refused" where !running.isSupervised:
-      return warning("member.refused", "the member was not started: \(reason)", fix: "the log is \(log)")
+      return warning(
+        FindingCode.memberRefused.rawValue, "the member was not started: \(reason)", fix: "the log is \(log)")
     case "failing" where running.isSupervised && running.arguments == nil:
-      return warning("member.failing", "the member does not stay up: \(reason)", fix: "the log is \(log)")
+      return warning(
+        FindingCode.memberFailing.rawValue, "the member does not stay up: \(reason)", fix: "the log is \(log)")
     case _ where running.isSupervised || member.phase == .founding: return nil
     case _ where running.arguments != nil:
       return warning(
-        "member.unsupervised", "the member runs, but its supervisor does not",
+        FindingCode.memberUnsupervised.rawValue, "the member runs, but its supervisor does not",
         why: "nothing would restart the member if it ended",
         fix: "quorate apply starts a supervisor; the member keeps running")
     case let state:
@@ -141,7 +143,8 @@ public struct ProcessSupervisor: ServiceManager {
         running.wasRebooted
         ? "the host was rebooted since, and `process` starts nothing after a reboot"
         : state == "stopped" ? "it was stopped" : "its supervisor was ended"
-      return warning("member.not-running", "the member is not running", why: why, fix: "quorate apply starts it")
+      return warning(
+        FindingCode.memberNotRunning.rawValue, "the member is not running", why: why, fix: "quorate apply starts it")
     }
   }
 

@@ -10,7 +10,8 @@ public final class SSHTransport: Transport {
   public static let registration = PluginRegistration(
     descriptor: PluginDescriptor(
       id: "ssh", kind: .transport, version: "1.0.0", summary: "Reaches hosts over SSH, with libssh2.",
-      settings: SSHSettings.schema),
+      settings: SSHSettings.schema
+    ).with(.logsInAtEndpoint),
     make: .transport { settings, context throws(PluginError) in try SSHTransport(settings: settings, context: context) }
   )
 

@@ -92,7 +92,8 @@ struct HostFitness {
     if host.takesOver(member) {
       return [
         finding(
-          .note, "host.taken-over", "the member runs in \(OtherEtcd.unit), which \(EtcdUnit.name) replaces",
+          .note, FindingCode.hostTakenOver.rawValue,
+          "the member runs in \(OtherEtcd.unit), which \(EtcdUnit.name) replaces",
           why: "its unit file and its certificates stay where they are, unused")
       ] + LostListeners.findings(other.flags, on: member.host)
     }
@@ -100,7 +101,7 @@ struct HostFitness {
     if !taken.isEmpty {
       return [
         finding(
-          .error, "host.other-etcd",
+          .error, FindingCode.hostOtherEtcd.rawValue,
           "\(OtherEtcd.unit) runs on the host and uses \(taken.joined(separator: ", ")), which this member needs",
           why: "the distribution's package starts its own etcd when it is installed",
           fix:
@@ -113,7 +114,8 @@ struct HostFitness {
     guard !other.state.isUp, other.state.isEnabled else { return [] }
     return [
       finding(
-        .warning, "host.other-etcd", "\(OtherEtcd.unit) is not running, but starts at the host's next boot",
+        .warning, FindingCode.hostOtherEtcd.rawValue,
+        "\(OtherEtcd.unit) is not running, but starts at the host's next boot",
         why: "it may then take this member's ports", fix: "systemctl disable \(OtherEtcd.unit)")
     ]
   }
@@ -133,24 +135,25 @@ struct HostFitness {
     if state.isUp, !differences.isEmpty {
       found.append(
         finding(
-          .note, "member.other-arguments",
+          .note, FindingCode.memberOtherArguments.rawValue,
           "the running member was not started the way its files say: \(differences.joined(separator: ", "))"))
     }
     if state.activeState == "failed", state.exitStatus == EtcdUnit.refusal {
       found.append(
         finding(
-          .warning, "member.refused",
+          .warning, FindingCode.memberRefused.rawValue,
           "the member was not started: the cluster exists, but \(member.host.layout.dataFolder) holds no data",
           why: "starting would add an empty voter", fix: log))
     } else if state.subState == "auto-restart" || state.activeState == "failed" {
       found.append(
         finding(
-          .warning, "member.failing", "the member does not stay up: it ended with status \(state.exitStatus)",
+          .warning, FindingCode.memberFailing.rawValue,
+          "the member does not stay up: it ended with status \(state.exitStatus)",
           fix: log))
     } else if member.phase == .existing, !state.isUp, !host.takesOver(member) {
       found.append(
         finding(
-          .warning, "member.not-running", "the member is not running",
+          .warning, FindingCode.memberNotRunning.rawValue, "the member is not running",
           why: state.loadState == "loaded" ? "it was stopped" : "\(EtcdUnit.name) is missing",
           fix: "quorate apply starts it"))
     }

@@ -21,7 +21,7 @@ struct HostFitness {
 
   /// How to get what is missing: with Quorate if it can install it, or by hand.
   private func fix(_ kind: HostNeed.Kind, orElse manual: String) -> String {
-    needs.contains { $0.kind == kind && !$0.isMet } ? "run quorate apply --install, or \(manual)" : manual
+    needs.contains { $0.kind == kind && !$0.isMet } ? "\(HostNeed.installAdvice), or \(manual)" : manual
   }
 
   /// A kubelet with another purpose: it is never turned into a standalone one.
@@ -31,13 +31,14 @@ struct HostFitness {
     if let first = evidence.first {
       found.append(
         finding(
-          .error, "host.kubernetes-node", "the host is a node of a Kubernetes cluster: \(first) is there",
+          .error, FindingCode.hostKubernetesNode.rawValue,
+          "the host is a node of a Kubernetes cluster: \(first) is there",
           why: "etcd's kubelet runs without an API server; reconfiguring this one would break the node",
           fix: "check the host's address, or use another host. Resetting a node deletes the data of any etcd on it"))
     } else if let endpoint = host.otherKubelet {
       found.append(
         finding(
-          .error, "host.kubernetes-node", "a kubelet without a kubelet.service listens on \(endpoint)",
+          .error, FindingCode.hostKubernetesNode.rawValue, "a kubelet without a kubelet.service listens on \(endpoint)",
           why: "k3s, RKE2 and MicroK8s have one of their own, so the host is probably a node of such a cluster",
           fix: "check the host's address, or use another host; ss -ltnp shows the program"))
     }
@@ -48,7 +49,7 @@ struct HostFitness {
       let folder = member.host.layout.manifestsFolder
       found.append(
         finding(
-          .error, "host.other-static-pods",
+          .error, FindingCode.hostOtherStaticPods.rawValue,
           "\(folder) has other files than etcd.yaml: \(strangers.prefix(5).joined(separator: ", "))",
           why: "the kubelet runs every file there whose name does not begin with a dot, including copies and backups",
           fix: "move them out of \(folder); if they are pods of a control plane, use another host"))
@@ -74,7 +75,7 @@ struct HostFitness {
     case "not-found":
       return [
         finding(
-          .error, "host.no-kubelet", "the host has no kubelet.service",
+          .error, FindingCode.hostNoKubelet.rawValue, "the host has no kubelet.service",
           fix: fix(
             .program("kubelet"), orElse: "install the kubelet's package, v\(member.kubernetesVersion.minorText)"))
       ]
@@ -84,7 +85,8 @@ struct HostFitness {
     if host.kubelet == nil || host.version == nil {
       return [
         finding(
-          .error, "host.no-kubelet", "\(settings.kubelet ?? "the kubelet") does not report its version",
+          .error, FindingCode.hostNoKubelet.rawValue,
+          "\(settings.kubelet ?? "the kubelet") does not report its version",
           why: "the version decides which flags it takes",
           fix: fix(
             .program("kubelet"),
@@ -105,7 +107,8 @@ struct HostFitness {
     if let runtime = host.runtime, !host.hasRuntimeSocket {
       found.append(
         finding(
-          .error, "host.no-runtime", "\(runtime.socket) does not exist", why: "the kubelet starts etcd through it",
+          .error, FindingCode.hostNoRuntime.rawValue, "\(runtime.socket) does not exist",
+          why: "the kubelet starts etcd through it",
           fix: fix(
             .program("containerd"),
             orElse: "start the container runtime, or correct serviceManager.with.runtimeEndpoint")))
@@ -113,7 +116,7 @@ struct HostFitness {
       let sockets = ContainerRuntime.sockets.map(\.path).joined(separator: ", ")
       found.append(
         finding(
-          .error, "host.no-runtime", "no container runtime listens on \(sockets)",
+          .error, FindingCode.hostNoRuntime.rawValue, "no container runtime listens on \(sockets)",
           why: "the kubelet starts etcd through one; containerd with its CRI plugin turned off does not count",
           fix: fix(
             .program("containerd"), orElse: "start one, or name its endpoint: serviceManager.with.runtimeEndpoint")))
@@ -121,7 +124,7 @@ struct HostFitness {
     if host.hasSwap && settings.failsOnSwap {
       found.append(
         finding(
-          .error, "host.swap", "swap is on", why: "the kubelet does not start on such a host",
+          .error, FindingCode.hostSwap.rawValue, "swap is on", why: "the kubelet does not start on such a host",
           fix: fix(
             .noSwap,
             orElse: "run swapoff -a and remove it from /etc/fstab, or set serviceManager.with.failSwapOn to false")))
@@ -209,13 +212,13 @@ struct HostFitness {
     {
       found.append(
         finding(
-          .warning, "host.no-image", "the image \(member.image) is not on the host",
+          .warning, FindingCode.hostNoImage.rawValue, "the image \(member.image) is not on the host",
           why: "the kubelet cannot pull it either: Kubernetes has not published that tag",
           fix: "choose a version that has an image, such as \(other); or set etcd.imageRepository and etcd.imageTag"))
     } else if host.hasImage == false {
       found.append(
         finding(
-          .warning, "host.no-image", "the image \(member.image) is not on the host",
+          .warning, FindingCode.hostNoImage.rawValue, "the image \(member.image) is not on the host",
           why: "the kubelet will pull it, which takes time and needs the registry",
           fix: fix(
             .image(member.image), orElse: "pull or import it beforehand: ctr -n k8s.io images pull \(member.image)")))

@@ -50,7 +50,7 @@ struct MemberPod {
     if !differences.isEmpty {
       return [
         Finding(
-          .note, code: "member.other-arguments", host: host.name,
+          .note, code: .memberOtherArguments, host: host.name,
           what: "the running pod has other flags than its manifest: \(differences.joined(separator: ", "))",
           why: "the kubelet has not picked up the manifest, or is not running")
       ]
@@ -58,7 +58,7 @@ struct MemberPod {
     guard isParked(answers) else { return [] }
     return [
       Finding(
-        .warning, code: "member.not-running", host: host.name, what: "the member is not running",
+        .warning, code: .memberNotRunning, host: host.name, what: "the member is not running",
         why: "it was stopped: its manifest is kept in \(layout.parkedManifest)", fix: "quorate apply starts it")
     ]
   }

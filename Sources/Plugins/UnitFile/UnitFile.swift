@@ -85,9 +85,9 @@ public struct UnitFile: ManifestWriter {
   private func missingProgram(host: String, _ answers: ProbeAnswers) -> Finding {
     let fix = "install etcd (Debian: apt install etcd-server), or name the program: manifestWriter.with.etcd"
     return Finding(
-      .error, code: "host.no-etcd", host: host, what: "\(etcd ?? "etcd") cannot be run on the host",
+      .error, code: .hostNoEtcd, host: host, what: "\(etcd ?? "etcd") cannot be run on the host",
       why: "the service manager starts it directly",
-      fix: isInstallable && HostEtcd.isNeeded(in: answers) ? "run quorate apply --install, or \(fix)" : fix)
+      fix: isInstallable && HostEtcd.isNeeded(in: answers) ? "\(HostNeed.installAdvice), or \(fix)" : fix)
   }
 
   private static func findings(for member: MemberContext, binary: String, version: Version) -> [Finding] {
@@ -99,7 +99,7 @@ public struct UnitFile: ManifestWriter {
       ? "set `etcd: {version: \(version)}`" : "install etcd \(member.etcdVersion.minorText), or set etcd.version"
     return [
       Finding(
-        isOtherMinor ? .warning : .note, code: "etcd.version", host: member.host.name,
+        isOtherMinor ? .warning : .note, code: .etcdVersion, host: member.host.name,
         what: "\(binary) is etcd \(version), but the configuration says \(member.etcdVersion)",
         why: "the program's own version decides its flags",
         fix: isOtherMinor ? fix : "")

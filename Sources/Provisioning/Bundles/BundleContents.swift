@@ -1,4 +1,4 @@
-internal import QuorateCore
+internal import QuoratePlan
 
 /// What belongs in a bundle.
 struct BundleContents: Sendable {

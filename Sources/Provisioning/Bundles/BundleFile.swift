@@ -1,4 +1,4 @@
-internal import QuorateCore
+internal import QuoratePlan
 
 /// The files of a bundle, for sites without a network. Files are extracted into the cache as needed and verified
 /// against the index; the rest of the bundle is not read.

@@ -1,6 +1,6 @@
 internal import FoundationEssentials
 internal import Glibc
-public import QuorateCore
+public import QuoratePlan
 
 /// A bundle's table of contents: its first file, `quorate-bundle.json`.
 public struct BundleIndex: Sendable, Codable, Hashable {

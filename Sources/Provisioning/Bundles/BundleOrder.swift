@@ -1,4 +1,4 @@
-public import QuorateCore
+public import QuoratePlan
 
 /// A request for a bundle: everything that hosts without a network need for a cluster.
 public struct BundleOrder: Sendable {

@@ -1,5 +1,5 @@
 internal import Glibc
-internal import QuorateCore
+internal import QuoratePlan
 internal import QuorateProcesses
 
 /// Writes bundles: a tar file of what is in the cache, with the index first. Unpacked below a web server's folder, it is a mirror.

@@ -1,4 +1,4 @@
-internal import QuorateCore
+internal import QuoratePlan
 
 /// A processor for which every program of the catalog is published, as the projects and registries name it.
 enum Architecture: String, Sendable, CaseIterable {

@@ -1,4 +1,4 @@
-internal import QuorateCore
+internal import QuoratePlan
 
 /// A program that hosts may lack: where its releases are published, and where their files go on a host.
 ///

@@ -1,4 +1,4 @@
-internal import QuorateCore
+internal import QuoratePlan
 
 /// containerd's configuration on a host of etcd: what differs from containerd's defaults, and nothing else.
 ///

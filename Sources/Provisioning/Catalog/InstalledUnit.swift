@@ -1,4 +1,4 @@
-internal import QuorateCore
+internal import QuoratePlan
 
 /// A systemd unit that is installed with the programs of the catalog.
 ///

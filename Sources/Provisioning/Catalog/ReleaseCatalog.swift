@@ -1,4 +1,4 @@
-internal import QuorateCore
+internal import QuoratePlan
 
 /// Everything that hosts may need for a Kubernetes version, with any service manager: the contents of a bundle.
 ///

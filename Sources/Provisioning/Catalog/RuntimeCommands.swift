@@ -1,4 +1,4 @@
-internal import QuorateCore
+internal import QuoratePlan
 
 /// Commands for a host's container runtime when programs and images are installed or removed.
 enum RuntimeCommands {

@@ -1,4 +1,4 @@
-internal import QuorateCore
+internal import QuoratePlan
 
 /// The releases of containerd and runc that belong to a Kubernetes version, and to each other.
 ///

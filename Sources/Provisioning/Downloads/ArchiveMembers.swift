@@ -1,5 +1,5 @@
 internal import Glibc
-internal import QuorateCore
+internal import QuoratePlan
 internal import QuorateProcesses
 
 /// Extracts single files from archives with the system's `tar`. They are cached by the archive's checksum, so each is

@@ -1,5 +1,5 @@
 internal import Glibc
-internal import QuorateCore
+internal import QuoratePlan
 internal import QuorateProcesses
 
 /// Blocking work: downloads, local programs, checksums of large files. Each runs on its own thread, and is told to stop

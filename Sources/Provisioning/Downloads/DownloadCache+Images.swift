@@ -1,5 +1,5 @@
 internal import Glibc
-internal import QuorateCore
+internal import QuoratePlan
 internal import QuorateProcesses
 
 extension DownloadCache {

@@ -1,4 +1,4 @@
-internal import QuorateCore
+internal import QuoratePlan
 internal import QuoratePKI
 internal import QuorateProcesses
 internal import Synchronization

@@ -1,11 +1,11 @@
 internal import Glibc
-internal import QuorateCore
+internal import QuoratePlan
 
 /// The errors of downloads.
 extension RunFailure {
   /// The task was cancelled. What has come so far is kept.
   static let downloadCancelled = RunFailure(
-    code: "transport.cancelled", what: "fetching files was interrupted", why: "you stopped it",
+    code: .transportCancelled, what: "fetching files was interrupted", why: "you stopped it",
     fix: "run the same command again: it continues with what is there")
 
   /// The code of ``notFound(_:status:isMirror:)``.

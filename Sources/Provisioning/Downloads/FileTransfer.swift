@@ -1,7 +1,7 @@
 internal import QuorateHTTP
 internal import CCurl
 internal import Glibc
-internal import QuorateCore
+internal import QuoratePlan
 internal import QuorateProcesses
 
 /// A request for a file by HTTP, whose bytes go straight to the disk. Used on one thread; it blocks.

@@ -1,5 +1,5 @@
 internal import Glibc
-internal import QuorateCore
+internal import QuoratePlan
 internal import QuorateProcesses
 
 /// A file that is not complete yet: `PATH.partial`, locked, so that one run at a time writes it. It stays when a run is

@@ -1,4 +1,4 @@
-internal import QuorateCore
+internal import QuoratePlan
 
 /// Where files of releases come from: the projects' servers, a mirror of them, or a bundle.
 protocol ReleaseFiles: Sendable {

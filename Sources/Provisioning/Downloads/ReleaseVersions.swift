@@ -1,5 +1,5 @@
 internal import FoundationEssentials
-internal import QuorateCore
+internal import QuoratePlan
 
 /// The file `versions.json` at the root of a mirror or bundle: `{"containerd": "1.7.27", "runc": "1.2.6"}`.
 enum ReleaseVersions {

@@ -1,4 +1,4 @@
-internal import QuorateCore
+internal import QuoratePlan
 
 /// Lets hosts install packages of their distribution, with apt or dnf. Nothing comes from this machine but the script that does it.
 ///

@@ -1,5 +1,5 @@
 internal import Glibc
-internal import QuorateCore
+internal import QuoratePlan
 internal import Synchronization
 
 /// The files that plans will install on hosts, by checksum.

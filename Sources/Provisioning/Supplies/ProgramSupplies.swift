@@ -1,4 +1,4 @@
-public import QuorateCore
+public import QuoratePlan
 
 /// The sources of programs that come with Quorate.
 public enum ProgramSupplies {

@@ -1,4 +1,4 @@
-internal import QuorateCore
+internal import QuoratePlan
 
 /// Installs programs as their projects publish them, whether from their servers, from a mirror, or from a bundle.
 ///

@@ -1,4 +1,4 @@
-internal import QuorateCore
+internal import QuoratePlan
 
 /// What a host lacks that a supply can install. The host's service manager decides whether a program that is already
 /// there is good enough; if so, the need is met.

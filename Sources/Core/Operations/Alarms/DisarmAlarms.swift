@@ -1,14 +1,9 @@
 /// `quorate alarms disarm`: clears the active alarms whose causes are gone.
 struct DisarmAlarms: Operation {
   static let goal = Goal.disarm
-  static let stages = [StageKind(.disarming, "Disarm alarms", done: "alarms disarmed")]
 
   var traits: OperationTraits {
-    var traits = OperationTraits()
-    traits.comparesHashes = true
-    traits.allowsUnreachableHosts = true
-    traits.goesOnWithoutSilentHosts = true
-    return traits
+    OperationTraits(comparesHashes: true, allowsUnreachableHosts: true, goesOnWithoutSilentHosts: true)
   }
 
   func relevance(of finding: Finding, in cluster: PlanInput) -> Relevance {

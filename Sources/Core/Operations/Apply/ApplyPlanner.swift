@@ -114,7 +114,7 @@ struct ApplyPlanner {
 
   // MARK: one that is
 
-  /// Who is down is started, who comes and goes follows, then everybody is brought up to date.
+  /// Starts the members that are down, then adds and removes members, then updates all of them.
   private func changing(
     _ parts: [HostDifference], _ right: inout [String: [String]], _ findings: inout [Finding]
   ) -> [Stage] {
@@ -140,7 +140,7 @@ struct ApplyPlanner {
     else { return [] }
     return [
       Finding(
-        .error, code: "members.downtime",
+        .error, code: .membersDowntime,
         what: "\(count == 1 ? "one member is" : "two members are") left, and the cluster stops while one is restarted",
         why:
           "the members that stay need a restart to take the new member list, and neither can serve without the other",

@@ -11,11 +11,6 @@ struct Defragment: Operation {
 
   static let goal = Goal.defragment
 
-  static let stages: [StageKind] = [
-    .snapshot, StageKind(.compacting, "Drop the history", done: "history dropped"),
-    StageKind(.defragmenting, "Give back unused space, one member at a time", done: "defragmented"),
-  ]
-
   var traits: OperationTraits {
     var traits = OperationTraits()
     traits.allowsUnreachableHosts = true
@@ -32,9 +27,9 @@ struct Defragment: Operation {
     AlarmClearing(input: cluster).relevance(of: finding)
   }
 
-  func completed(by run: ClusterRun, _ cluster: inout PlanInput) async throws -> any Operation {
+  func completed(by assessment: ClusterAssessment, _ cluster: inout PlanInput) async throws -> any Operation {
     var request = self
-    request.tools = await OfflineDefragmentation(input: cluster, request: self).tools(by: run.assessment)
+    request.tools = await OfflineDefragmentation(input: cluster, request: self).tools(by: assessment)
     return request
   }
 

@@ -4,13 +4,9 @@ struct MoveLeader: Operation {
   var host: String?
 
   static let goal = Goal.moveLeader
-  static let stages = [StageKind(.leader, "Move the leader", done: "leadership transferred")]
 
   var traits: OperationTraits {
-    var traits = OperationTraits()
-    traits.allowsUnreachableHosts = true
-    traits.isSettled = host != nil
-    return traits
+    OperationTraits(allowsUnreachableHosts: true, isSettled: host != nil)
   }
 
   func relevance(of finding: Finding, in cluster: PlanInput) -> Relevance {
@@ -29,7 +25,7 @@ struct MoveLeader: Operation {
     var stages: [Stage] = []
     if leaders.count != 1 {
       let none = Finding(
-        .error, code: "etcd.no-leader", what: "the members do not agree on a leader",
+        .error, code: .etcdNoLeader, what: "the members do not agree on a leader",
         why: "only the current leader can transfer leadership", fix: "see `quorate health`")
       findings.append(cluster.isFounded ? none : cluster.notFounded)
     } else if let target, !serving.contains(where: { facts.host(of: $0)?.host == target }) {

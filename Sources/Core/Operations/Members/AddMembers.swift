@@ -1,10 +1,9 @@
-/// `quorate member add`: members that the specification has and the cluster has not. What else differs is put right as well.
+/// `quorate member add`: members that the specification has and the cluster has not. Other differences are fixed as well.
 struct AddMembers: Operation {
   /// Their hosts, by name.
   var hosts: [String]
 
   static let goal = Goal.addMember
-  static let stages = Apply.stages
 
   var traits: OperationTraits {
     var traits = MemberChange.traits

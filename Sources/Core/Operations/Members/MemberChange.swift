@@ -22,16 +22,8 @@ struct MemberChange {
     traits.changesMembers = true
     traits.needsCertificates = true
     traits.sparesPausedMembers = true
-    // A host that is to stay must be there all the same: its manifest gets the new list of members.
+    // A host that is to stay must be there anyway: its manifest gets the new list of members.
     traits.allowsUnreachableHosts = true
     return traits
   }
-}
-
-extension StageKind {
-  static let removing = StageKind(.removing, "Remove members that are down", done: "removed", .changesMembers)
-  static let joining = StageKind(
-    .joining, "Add members, one at a time", done: "joined, with a vote", .changesMembers,
-    .startsEmptyMembers, .asksIssuerFirst)
-  static let leaving = StageKind(.leaving, "Remove members, one at a time", done: "removed", .changesMembers)
 }

@@ -2,11 +2,6 @@
 struct MembershipStages {
   let input: PlanInput
 
-  /// What to try if too few members serve for one to be taken out or added.
-  static let lostQuorumFix =
-    "start the other members (quorate apply does that, quorate health says why one does not start); if their data is "
-    + "damaged or gone too, restore the cluster from a snapshot or from one member: quorate restore --help"
-
   /// That etcd would refuse every new member: it adds none while one of its voters is not connected (etcd `server.go`,
   /// `mayAddMember`). Known beforehand, it is not found out by waiting.
   func forbiddingToJoin(_ parts: [HostDifference], starting: [Stage]) -> [Finding] {
@@ -44,7 +39,7 @@ struct MembershipStages {
         why: facts.observation[host]?.health.reason ?? "every voter must be connected when a member is added",
         // Without a quorum what this member has may be all that is left.
         fix: !hasQuorum
-          ? Self.lostQuorumFix
+          ? Membership.lostQuorumFix
           : "bring \(host) back first: quorate health says what is wrong. If its data is damaged: "
             + "quorate member rebuild \(host). If the host is gone: quorate member replace \(host) "
             + "\(names.first.map { "\($0)=ADDRESS" } ?? "NAME=ADDRESS")")
@@ -180,14 +175,6 @@ struct MembershipStages {
     return entry
   }
 
-  /// How long a learner may take to come up with a leader: kubeadm's four minutes, and half a second for each MiB.
+  /// How long a learner may take to catch up with the leader: kubeadm's four minutes, and half a second for each MiB.
   static func catchUpSeconds(databaseSize: Int64) -> Int { 240 + Int(databaseSize >> 21) }
-}
-
-/// A host that leaves the configuration, while it can be reached.
-struct DepartingHost: Sendable {
-  var host: HostSpec
-  var service: ServiceReply
-  /// Its member's record; nil if it has none, or if its data disk is not mounted: nothing is written there then.
-  var record: MemberRecord?
 }

@@ -4,7 +4,6 @@ struct RemoveMembers: Operation {
   var names: [String]
 
   static let goal = Goal.removeMember
-  static let stages = Apply.stages
 
   var traits: OperationTraits {
     var traits = MemberChange.traits

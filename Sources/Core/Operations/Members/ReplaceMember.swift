@@ -6,7 +6,6 @@ struct ReplaceMember: Operation {
   var new: String
 
   static let goal = Goal.replaceMember
-  static let stages = Apply.stages
 
   var traits: OperationTraits {
     var traits = MemberChange.traits

@@ -5,18 +5,11 @@ struct PauseMember: Operation {
   /// The finding that its process hangs on its disk: no signal ends it then.
   var stall: Finding?
 
-  static let goal = Goal.named("pause-member")
-  static let stages = [
-    StageKind(.named("pausing"), "Stop a member for work on its host", done: "stopped")
-  ]
+  static let goal = Goal.pauseMember
 
   var traits: OperationTraits {
-    var traits = OperationTraits()
-    traits.allowsUnreachableHosts = true
-    traits.goesOnWithoutSilentHosts = true
-    traits.goesHostByHost = true
-    traits.comparesHashes = true
-    return traits
+    OperationTraits(
+      comparesHashes: true, allowsUnreachableHosts: true, goesOnWithoutSilentHosts: true, goesHostByHost: true)
   }
 
   /// The host's faults may be the reason for the work on it. The gate asks whether the others serve.
@@ -32,9 +25,9 @@ struct PauseMember: Operation {
     }
   }
 
-  func completed(by run: ClusterRun, _ cluster: inout PlanInput) async throws -> any Operation {
+  func completed(by assessment: ClusterAssessment, _ cluster: inout PlanInput) async throws -> any Operation {
     guard let own = cluster.hosts.first(where: { $0.host.name == host }), !own.isHealthy,
-      case .success(let seen)? = await run.look([host: MemberVitals.probes(for: own.host)]).first?.seen
+      case .success(let seen)? = await assessment.look([host: MemberVitals.probes(for: own.host)]).first?.seen
     else { return self }
     return PauseMember(host: host, stall: MemberVitals(host: own.host, answers: seen.answers).diskStall)
   }
@@ -69,7 +62,7 @@ struct PauseMember: Operation {
       }
       stages = [
         Stage(
-          id: .named("pausing"), after: [], rollout: runs ? .oneAtATime(gate: cluster.gate) : .together,
+          id: .pausing, after: [], rollout: runs ? .oneAtATime(gate: cluster.gate) : .together,
           hosts: [HostSteps(host: host, steps: steps + own.service.stop.map(Step.execute))])
       ]
     }
@@ -84,7 +77,7 @@ struct PauseMember: Operation {
     facts.voters.filter { $0.id != facts.member(on: host)?.id && facts.serves($0) }
   }
 
-  /// The gate's present verdict, so that no one waits at it in vain; and how long the member is away.
+  /// The gate's current verdict, so that nobody waits for a gate that stays closed; and how long the member is away.
   private func verdict(_ cluster: PlanInput) -> Finding {
     let verdict = HealthGate(target: host, acceptsDowntime: cluster.acceptsDowntime).judge(cluster.observation)
     let facts = ClusterFacts(cluster.observation)

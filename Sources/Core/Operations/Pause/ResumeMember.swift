@@ -3,19 +3,13 @@ struct ResumeMember: Operation {
   /// Its host, by name.
   var host: String
 
-  static let goal = Goal.named("resume-member")
-  static let stages = [StageKind.starting]
+  static let goal = Goal.resumeMember
 
   var traits: OperationTraits {
-    var traits = OperationTraits()
-    traits.allowsUnreachableHosts = true
-    traits.goesOnWithoutSilentHosts = true
-    traits.goesHostByHost = true
-    traits.resuming = host
-    return traits
+    OperationTraits(resuming: host, allowsUnreachableHosts: true, goesOnWithoutSilentHosts: true, goesHostByHost: true)
   }
 
-  /// What forbids to start a member on its host counts: that its data is gone, say. How the other hosts are does not.
+  /// Only errors that forbid a start on its own host count, such as lost data.
   func relevance(of finding: Finding, in cluster: PlanInput) -> Relevance {
     switch finding.subject {
     case .cluster, .kubernetes, .etcd(.split), .etcd(.listsDiffer): .counts

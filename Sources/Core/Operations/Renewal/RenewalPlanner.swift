@@ -1,4 +1,4 @@
-/// New pairs of key and certificate for members that go on running: etcd reads its files at every handshake.
+/// New pairs of key and certificate for members that keep running: etcd reads its files at every handshake.
 struct RenewalPlanner {
   let input: PlanInput
   let request: RenewalRequest
@@ -123,7 +123,7 @@ struct RenewalPlanner {
     return stage
   }
 
-  /// What of the findings speaks against new certificates, and the hosts that are left out for one of them, each with why.
+  /// The findings that block new certificates, and the hosts that are skipped because of one, each with the reason.
   private var renewalFindings: (findings: [Finding], leftOut: [String: String]) {
     let isKept = { (finding: Finding) in request.relevance(of: finding, in: input) != .irrelevant }
     let clocks = clocksDiffer

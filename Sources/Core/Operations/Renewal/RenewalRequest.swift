@@ -33,21 +33,14 @@ public struct RenewalRequest: Sendable, Codable, Hashable {
 extension RenewalRequest: Operation {
   static let goal = Goal.renew
 
-  static let stages: [StageKind] = [.resuming, .renewal]
-
   static func nothingToDo(in cluster: String, isPart: Bool) -> String {
     isPart ? "Nothing else to do." : "No certificate is due. To renew anyway: quorate certs renew all"
   }
 
   var traits: OperationTraits {
-    var traits = OperationTraits()
-    traits.needsCertificates = true
-    traits.includesControlPlane = true
-    traits.allowsUnreachableHosts = true
-    traits.goesOnWithoutSilentHosts = true
-    traits.goesHostByHost = true
-    traits.renewalWindowSeconds = withinSeconds
-    return traits
+    OperationTraits(
+      needsCertificates: true, includesControlPlane: true, allowsUnreachableHosts: true, goesOnWithoutSilentHosts: true,
+      goesHostByHost: true, renewalWindowSeconds: withinSeconds)
   }
 
   var afterwards: PlanRequest? { .renew(settled) }

@@ -15,27 +15,22 @@ public struct ResetRequest: Sendable, Codable, Hashable {
 /// `quorate reset`.
 extension ResetRequest: Operation {
   static let goal = Goal.reset
-  static let stages = [.controlPlane, StageKind(.reset, "Remove etcd from the hosts", done: "removed")]
   static let keepsData = false
 
   var traits: OperationTraits {
-    var traits = OperationTraits()
-    traits.allowsUnreachableHosts = hosts != nil
-    traits.goesOnWithoutSilentHosts = true
-    traits.pointsControlPlane = hosts != nil
-    traits.resetting = hosts ?? []
-    traits.heedsRotation = false
-    return traits
+    OperationTraits(
+      pointsControlPlane: hosts != nil, resetting: hosts ?? [], allowsUnreachableHosts: hosts != nil,
+      goesOnWithoutSilentHosts: true, heedsRotation: false)
   }
 
   func relevance(of finding: Finding, in cluster: PlanInput) -> Relevance {
     ResetPlanner(input: cluster, request: self).relevance(of: finding)
   }
 
-  func completed(by run: ClusterRun, _ cluster: inout PlanInput) async throws -> any Operation {
-    if deletesData { await cluster.recognizeOwnData(by: run.assessment) }
+  func completed(by assessment: ClusterAssessment, _ cluster: inout PlanInput) async throws -> any Operation {
+    if deletesData { await cluster.recognizeOwnData(by: assessment) }
     let targets = cluster.hosts.filter { hosts?.contains($0.host.name) ?? true }
-    cluster.installedFiles = try await InstallationRemoval.look(at: targets, run.assessment.sessions)
+    cluster.installedFiles = try await InstallationRemoval.look(at: targets, assessment.sessions)
     return self
   }
 

@@ -2,17 +2,12 @@
 /// which the data of a member cannot be read. No member is started, and no data is touched.
 struct PrepareRescue: Operation {
   static let goal = RestoreRequest.goal
-  static let stages: [StageKind] = [.resuming, .service, .files]
 
   var traits: OperationTraits {
-    var traits = OperationTraits()
-    traits.makesMissingPairs = true
-    traits.installsPrograms = true
-    traits.renewalWindowSeconds = 0
-    return traits
+    OperationTraits(makesMissingPairs: true, installsPrograms: true, renewalWindowSeconds: 0)
   }
 
-  /// Whose the data is, the restore itself checks when the snapshot is taken.
+  /// The restore itself checks whose data it is, when the snapshot is taken.
   func relevance(of finding: Finding, in cluster: PlanInput) -> Relevance {
     finding.subject == .foreignData ? .irrelevant : finding.relevanceToRestore
   }
@@ -42,7 +37,7 @@ extension PlanRequest {
   package static var prepareRescue: PlanRequest { .other(OperationRequest(PrepareRescue())) }
 }
 
-extension ClusterRun.SurveyResult {
+extension ClusterSurvey {
   /// Whether a host lacks the certificates with which a copy of its data is started and read.
   package func needsPreparingForRescue(_ spec: ClusterSpec, on name: String) -> Bool {
     guard let layout = spec.hosts.first(where: { $0.name == name })?.layout, let seen = observed[name] else {

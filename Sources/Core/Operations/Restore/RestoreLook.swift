@@ -37,7 +37,7 @@ extension RestoreRequest {
 }
 
 extension PlanInput {
-  /// Takes the control plane's nodes into a restore. One that cannot be reached keeps no cluster from being restored, and one
+  /// Takes the control plane's nodes into a restore. An unreachable node does not block the restore, and one
   /// with another etcd is left alone.
   mutating func includeControlPlane() {
     for node in controlPlane?.nodes ?? [] where node.link != .elsewhere {

@@ -115,7 +115,7 @@ struct RestorePlanner {
     ]
   }
 
-  /// How to go on where hosts are gone for good.
+  /// How to continue if hosts are gone for good.
   private func withoutSome(_ findings: [Finding]) -> Finding? {
     let gone = Set(findings.filter { $0.isOfConnection }.compactMap(\.host)).sorted()
     guard !gone.isEmpty, gone.count < input.spec.hosts.count else { return nil }

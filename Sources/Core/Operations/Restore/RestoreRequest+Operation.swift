@@ -2,15 +2,6 @@
 extension RestoreRequest: Operation {
   static let goal = Goal.restore
 
-  static let stages: [StageKind] = [
-    .resuming, .snapshot, .service, .files,
-    StageKind(.preparing, "Restore the snapshot next to the data", done: "restored next to the data"), .stopping,
-    StageKind(
-      .restoring, "Swap in the restored data, and start all members together", done: "restored, healthy",
-      .exchangesData), .controlPlane,
-    StageKind(.finishing, "Compare the members, and clean up", done: "cleaned up"),
-  ]
-
   static let keepsData = false
 
   static func standing(of plan: Plan, after report: RunReport) -> OperationStanding? {
@@ -40,20 +31,15 @@ extension RestoreRequest: Operation {
     identity.exists(by: records)
   }
 
-  func completed(by run: ClusterRun, _ cluster: inout PlanInput) async throws -> any Operation {
+  func completed(by assessment: ClusterAssessment, _ cluster: inout PlanInput) async throws -> any Operation {
     guard !cluster.hosts.isEmpty else { return self }
     await cluster.recognizeOwnData(
-      members: contents.members.compactMap(\.id), adopted: cluster.spec.adopted, by: run.assessment)
+      members: contents.members.compactMap(\.id), adopted: cluster.spec.adopted, by: assessment)
     if restartsControlPlane == true { cluster.includeControlPlane() }
-    return await raising(on: cluster, by: run.assessment)
+    return await raising(on: cluster, by: assessment)
   }
 
   func plan(for cluster: PlanInput) -> Plan { RestorePlanner(input: cluster, request: self).plan() }
-}
-
-extension StageKind {
-  static let stopping = StageKind(
-    .stopping, "Stop all members", done: "stopped", onNode: "control plane is stopping")
 }
 
 extension Finding {

@@ -1,7 +1,7 @@
 /// The control plane's way back onto a restored cluster, which may have other addresses and another CA than before.
 ///
 /// Its nodes get CA, pair and endpoints while they are stopped. None of their steps fails because an API server is not ready:
-/// the restore must come to its end, and the last look of the run says what is left.
+/// the restore must finish, and the final check of the run says what is left.
 struct RestoredControlPlane {
   let input: PlanInput
 
@@ -42,7 +42,7 @@ struct RestoredControlPlane {
   private func update(_ node: APIServerNode) -> NodeUpdate? {
     guard node.link != .none, let members = input.controlPlane?.members else { return nil }
     var update = NodeUpdate(node.host, node.observed)
-    update.mendFiles(of: node, in: input)
+    update.repairFiles(of: node, in: input)
     if namesMembers(node), let manifest = node.manifest, !members.isList(manifest.endpoints, of: input.spec.hosts) {
       update.point(manifest, at: ControlPlaneNode.movedManifest(node.host.layout), to: endpoints)
     }

@@ -20,7 +20,7 @@ package struct SnapshotOrigin: Sendable, Codable, Hashable {
     self.allowsOtherCluster = allowsOtherCluster
   }
 
-  /// The clusters that the restored one succeeds. A copy of another cluster's data succeeds none: that cluster goes on,
+  /// The clusters that the restored one succeeds. A copy of another cluster's data succeeds none: that cluster still exists,
   /// and its backups stay its own.
   var predecessors: [String] { allowsOtherCluster ? [] : lineage.reversed() }
 
@@ -36,7 +36,7 @@ package struct SnapshotOrigin: Sendable, Codable, Hashable {
 
   /// An error if the snapshot is of another cluster, a warning if nothing says whose it is.
   func findings(restoringInto target: Target) -> [Finding] {
-    // A copy of the cluster has the cluster among its predecessors, and is another one all the same.
+    // A copy of the cluster has the cluster among its predecessors, and is another one anyway.
     let isOwn = lineage.first.map(target.lineage.contains) ?? memberIDs.contains(where: target.memberIDs.contains)
     if allowsOtherCluster || isOwn { return [] }
     let wasHere = target.hosts.areMost(of: memberURLs)

@@ -2,26 +2,14 @@
 struct UndoRestore: Operation {
   static let goal = Goal.undoRestore
 
-  static let stages: [StageKind] = [
-    .snapshot, .stopping,
-    StageKind(
-      .undoing, "Put the old data back", done: "old data is back", onNode: "control plane is starting again",
-      .exchangesData),
-  ]
-
   static let keepsData = false
 
   var traits: OperationTraits {
-    var traits = OperationTraits()
-    traits.pointsControlPlane = true
-    traits.losesData = true
-    traits.isSettled = false
-    traits.renewalWindowSeconds = 0
-    return traits
+    OperationTraits(pointsControlPlane: true, losesData: true, isSettled: false, renewalWindowSeconds: 0)
   }
 
   func relevance(of finding: Finding, in cluster: PlanInput) -> Relevance {
-    // Going back frees space; a full disk does not speak against it.
+    // Undoing frees space, so a full disk does not block it.
     finding.subject == .host(.room) ? .irrelevant : finding.relevanceToRestore
   }
 
@@ -30,7 +18,7 @@ struct UndoRestore: Operation {
     identity.exists(by: records)
   }
 
-  func completed(by run: ClusterRun, _ cluster: inout PlanInput) async throws -> any Operation {
+  func completed(by assessment: ClusterAssessment, _ cluster: inout PlanInput) async throws -> any Operation {
     if cluster.hosts.contains(where: { $0.observed.restore($0.host.layout) != nil }) {
       cluster.includeControlPlane()
     }

@@ -1,4 +1,4 @@
-/// What a plan says of the selected objects: why one does not come back, and what to look out for if it does.
+/// A plan's findings about the selected objects: why one does not come back, and what to look out for if it does.
 struct ObjectFindings {
   typealias Object = SelectedObjects.Object
 
@@ -13,13 +13,7 @@ struct ObjectFindings {
     return parts.flatMap(\.self)
   }
 
-  /// The first names of a list, and how many follow.
-  static func list(_ names: [String]) -> String {
-    let rest = names.count - 10
-    return names.prefix(10).joined(separator: ", ") + (rest > 0 ? " and \(rest) more" : "")
-  }
-
-  private static func list(of objects: [Object]) -> String { list(objects.map(\.key.name)) }
+  private static func list(of objects: [Object]) -> String { objects.map(\.key.name).firstTen }
 
   private var leftOut: [Finding] {
     SelectedObjects.Reason.allCases.compactMap { reason in
@@ -30,7 +24,7 @@ struct ObjectFindings {
       return Finding(
         // Nothing else was asked for.
         request.objects.isEmpty ? .error : .note, code: "restore.left-out",
-        what: "not brought back: \(Self.list(names))", why: reason.why, fix: reason.fix)
+        what: "not brought back: \(names.firstTen)", why: reason.why, fix: reason.fix)
     }
   }
 
@@ -89,7 +83,7 @@ struct ObjectFindings {
       }
       return Finding(
         .warning, code: "restore.pull-secrets",
-        what: "\(account.key.name) lacks its imagePullSecrets: \(EtcdGateway.printable(Self.list(lost)))",
+        what: "\(account.key.name) lacks its imagePullSecrets: \(EtcdGateway.printable(lost.firstTen))",
         why: "Kubernetes has recreated this account, and it is left as it is; pods may not get their images",
         fix: isPlain
           ? "kubectl --namespace \(namespace) patch serviceaccount default --patch '\(patch)'"
@@ -201,7 +195,7 @@ extension SelectedObjects.Reason {
     switch self {
     case .ofCluster, .notText: ""
     case .beingDeleted: "if you need them, use an earlier snapshot"
-    case .owned, .unread: "to bring one back all the same, give its own name: --only KIND/NAMESPACE/NAME"
+    case .owned, .unread: "to bring one back anyway, give its own name: --only KIND/NAMESPACE/NAME"
     case .leased: "let the program that wrote them write them again"
     }
   }

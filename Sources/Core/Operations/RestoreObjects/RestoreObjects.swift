@@ -14,20 +14,14 @@ struct RestoreObjects: Operation {
   /// Whether it was carried out. What exists then was put back, or reported earlier.
   var isDone = false
 
-  static let goal = Goal.named("restore-objects")
-  static let stages: [StageKind] = [
-    .snapshot, StageKind(.named("objects"), "Put objects back", done: "objects are back", writesFiles: false),
-  ]
+  static let goal = Goal.restoreObjects
 
   static func nothingToDo(in cluster: String, isPart: Bool) -> String {
     "Nothing to do: \(cluster) has these objects."
   }
 
   var traits: OperationTraits {
-    var traits = OperationTraits()
-    traits.allowsUnreachableHosts = true
-    traits.goesOnWithoutSilentHosts = true
-    return traits
+    OperationTraits(allowsUnreachableHosts: true, goesOnWithoutSilentHosts: true)
   }
 
   var afterwards: PlanRequest? {
@@ -36,7 +30,7 @@ struct RestoreObjects: Operation {
     return .other(OperationRequest(request))
   }
 
-  /// How the hosts' files are does not matter: the members run on as they are.
+  /// The hosts' files do not matter: the members keep running unchanged.
   func relevance(of finding: Finding, in cluster: PlanInput) -> Relevance {
     switch finding.subject {
     case .cluster, .restore, .host(.otherOwner), .host(.otherPrograms), .etcd(.split), .etcd(.listsDiffer),
@@ -51,9 +45,11 @@ struct RestoreObjects: Operation {
     }
   }
 
-  func completed(by run: ClusterRun, _ cluster: inout PlanInput) async throws -> any Operation {
+  func completed(by assessment: ClusterAssessment, _ cluster: inout PlanInput) async throws -> any Operation {
+    guard let values = cluster.selectedObjects else { return self }
     var request = self
-    request.present = try await PresentKeys.read(for: self, by: await run.assessment, cluster.observation)
+    request.present = try await PresentKeys.read(
+      objects, under: prefix, comparingWith: values, by: assessment, cluster.observation)
     return request
   }
 

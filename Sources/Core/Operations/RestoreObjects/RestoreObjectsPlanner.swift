@@ -1,4 +1,4 @@
-/// Puts back what the cluster does not have, and says of the rest why it is left as it is.
+/// Puts back what the cluster does not have, and reports why the rest is left alone.
 struct RestoreObjectsPlanner {
   let input: PlanInput
   let request: RestoreObjects
@@ -34,7 +34,7 @@ struct RestoreObjectsPlanner {
     let leader = facts.voters.first { facts.status(of: $0)?.isLeader == true } ?? facts.voters.first
     let place = leader.flatMap { facts.host(of: $0)?.host } ?? input.spec.hosts.first?.name ?? ""
     return Stage(
-      id: .named("objects"), after: [], rollout: .oneAtATime(gate: gate),
+      id: .objects, after: [], rollout: .oneAtATime(gate: gate),
       hosts: [HostSteps(host: place, steps: [.etcd(.putBack(objects.map(\.key)))])])
   }
 
@@ -45,7 +45,7 @@ struct RestoreObjectsPlanner {
     return gate
   }
 
-  /// The gate's present verdict, so that the user is not asked in vain.
+  /// The gate's current verdict, so that the user is not asked to approve a plan that cannot run.
   private var closedGate: [Finding] {
     var now = HealthGate(target: nil)
     now.mindsLearners = false
@@ -55,7 +55,7 @@ struct RestoreObjectsPlanner {
 
   private func refusal(_ why: String) -> Finding {
     Finding(
-      .error, code: "gate.closed", what: "no object can be put back now", why: why,
+      .error, code: .gateClosed, what: "no object can be put back now", why: why,
       fix: "see `quorate health`; once the members are healthy, run the same command again")
   }
 }

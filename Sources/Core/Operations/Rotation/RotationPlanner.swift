@@ -252,7 +252,7 @@ struct RotationPlanner {
       ])
   }
 
-  // MARK: what speaks against it
+  // MARK: objections
 
   private func rotationFindings(_ rotation: AuthorityRotation) -> [Finding] {
     // Members are restarted: what they come up as matters here too.
@@ -272,7 +272,7 @@ struct RotationPlanner {
             "see quorate health; quorate apply starts members that are down, and quorate member remove NAME removes one "
             + "that is gone: the rotation can wait that long"))
     }
-    // A run that stopped after the first phase has dealt with them, or means to go on without them. That the
+    // A run that stopped after the first phase has dealt with them, or means to continue without them. That the
     // configuration names another CA proves nothing; the members' files do.
     let cutsOff =
       request.includes(.reissue) && !request.undoes && !rotation.isTrusted(by: input.spec.hosts)

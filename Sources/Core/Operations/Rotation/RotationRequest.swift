@@ -37,33 +37,11 @@ public struct RotationRequest: Sendable, Codable, Hashable {
 extension RotationRequest: Operation {
   static let goal = Goal.rotateCA
 
-  static let stages: [StageKind] = [
-    .resuming,
-    StageKind(
-      .trustBoth, "Trust both CAs, one member at a time", done: "trusts both, healthy", onNode: "trusts both",
-      .keepsMembersRunning),
-    StageKind(
-      .reissue, "Reissue every certificate", done: "reissued, and in use", .replacesPairsInUse,
-      .keepsMembersRunning),
-    StageKind(
-      .trustNew, "Trust only the new CA, one member at a time", done: "trusts the new CA, healthy",
-      onNode: "trusts the new CA", .keepsMembersRunning),
-    StageKind(
-      .trustOld, "Trust only the old CA, one member at a time", done: "trusts the old CA, healthy",
-      onNode: "trusts the old CA", .keepsMembersRunning),
-    StageKind(
-      .forgetOld, "Clean up after the rotation", done: "cleaned up", .keepsMembersRunning),
-  ]
-
   var traits: OperationTraits {
-    var traits = OperationTraits()
-    traits.needsCertificates = true
-    traits.includesControlPlane = true
-    traits.rotation = self
-    return traits
+    OperationTraits(needsCertificates: true, includesControlPlane: true, rotation: self)
   }
 
-  /// Asked for once more it would begin again.
+  /// Repeating the request would start it over.
   var afterwards: PlanRequest? { .rotateCA(RotationRequest(undoes: undoes, until: until, begins: false)) }
 
   func relevance(of finding: Finding, in cluster: PlanInput) -> Relevance {

@@ -20,14 +20,9 @@ public struct UpgradeRequest: Sendable, Codable, Hashable {
 /// `quorate upgrade`.
 extension UpgradeRequest: Operation {
   static let goal = Goal.upgrade
-  static let stages: [StageKind] = [.snapshot, .resuming, .starting, .controlPlane, .update, .reconnecting, .renewal]
 
   var traits: OperationTraits {
-    var traits = OperationTraits()
-    traits.pointsControlPlane = true
-    traits.exchangesPrograms = true
-    traits.looksForNewerPrograms = true
-    return traits
+    OperationTraits(pointsControlPlane: true, exchangesPrograms: true, looksForNewerPrograms: true)
   }
 
   /// The members run by then, so their hosts have the images.

@@ -67,7 +67,7 @@ final class ScratchFile: Sendable {
 
   private func failure(_ why: String) -> RunFailure {
     RunFailure(
-      code: "snapshot.file", what: "cannot use a temporary file in \(folder)", why: why,
+      code: .snapshotFile, what: "cannot use a temporary file in \(folder)", why: why,
       fix: "make room there, or name another folder in the variable TMPDIR")
   }
 }

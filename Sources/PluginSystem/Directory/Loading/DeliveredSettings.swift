@@ -1,5 +1,5 @@
 internal import QuorateConfiguration
-public import QuorateCore
+public import QuoratePlan
 
 extension SchemaObject {
   /// The settings as an external plugin gets them: missing ones have their defaults, and each `path` is absolute,

@@ -1,4 +1,4 @@
-public import QuorateCore
+public import QuoratePlan
 public import QuoratePluginHost
 
 /// Adapts an external plugin to each kind of plugin: **the only place** that names a kind's adapter.

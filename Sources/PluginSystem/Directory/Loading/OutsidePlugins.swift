@@ -1,5 +1,5 @@
 public import QuorateConfiguration
-public import QuorateCore
+public import QuoratePlan
 public import QuoratePluginHost
 internal import QuoratePluginMessages
 
@@ -67,6 +67,11 @@ public struct OutsidePlugins: Sendable {
       return !isReplaced && !isRefused
     }
       + outside.map { own in
+        var own = own
+        let replaced = bundled.first {
+          $0.descriptor.id == own.descriptor.id && $0.descriptor.kind == own.descriptor.kind
+        }
+        own.descriptor.capabilities = replaced?.descriptor.capabilities ?? []
         let wrapper = wrappers.first { $0.id == own.descriptor.id && $0.kind == own.descriptor.kind }
         return wrapper.map { Self.registration(own, $0, bundled) } ?? own
       }
@@ -82,6 +87,7 @@ public struct OutsidePlugins: Sendable {
     let inner = found.descriptor
     descriptor.settings.keys += inner.settings.keys.filter { descriptor.settings[$0.name] == nil }
     descriptor.manifestForm = descriptor.manifestForm ?? inner.manifestForm
+    descriptor.capabilities = inner.capabilities
     descriptor.keepsAuthorityKey = inner.keepsAuthorityKey
     descriptor.needsAuthorityCertificate = inner.needsAuthorityCertificate
     return PluginRegistration(

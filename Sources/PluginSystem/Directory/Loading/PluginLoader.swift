@@ -1,6 +1,6 @@
 internal import Glibc
 internal import QuorateConfiguration
-public import QuorateCore
+public import QuoratePlan
 public import QuoratePluginHost
 internal import QuoratePluginMessages
 

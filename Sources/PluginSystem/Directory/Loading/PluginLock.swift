@@ -1,6 +1,6 @@
 internal import Glibc
 internal import QuorateConfiguration
-public import QuorateCore
+public import QuoratePlan
 
 /// `quorate.lock`: the checksums that external plugins must have, written by `quorate plugins lock` and kept with the
 /// configuration.

@@ -1,4 +1,4 @@
-internal import QuorateCore
+internal import QuoratePlan
 public import QuoratePluginHost
 
 /// A plugin's current checksums.

@@ -1,4 +1,4 @@
-public import QuorateCore
+public import QuoratePlan
 
 extension PluginManifest {
   /// The value of `apiVersion`.

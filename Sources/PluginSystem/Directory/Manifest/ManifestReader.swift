@@ -1,5 +1,5 @@
 public import QuorateConfiguration
-public import QuorateCore
+public import QuoratePlan
 
 /// Reads a manifest, and reports all its errors at once.
 public struct ManifestReader {

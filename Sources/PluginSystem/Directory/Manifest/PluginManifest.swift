@@ -1,4 +1,4 @@
-public import QuorateCore
+public import QuoratePlan
 
 /// The content of `plugins.d/<name>.yaml`: an external plugin's identity, its file, its rights and its settings.
 /// Reading it runs nothing of the plugin.

@@ -1,5 +1,5 @@
 internal import QuorateConfiguration
-internal import QuorateCore
+internal import QuoratePlan
 
 /// Turns a manifest's description of settings into the schema that the configuration is checked against.
 struct SettingDescriptionReader {

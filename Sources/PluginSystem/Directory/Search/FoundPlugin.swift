@@ -1,5 +1,5 @@
 public import QuorateConfiguration
-public import QuorateCore
+public import QuoratePlan
 
 /// A discovered manifest, valid or not.
 public struct FoundPlugin: Sendable {

@@ -1,6 +1,6 @@
 internal import Glibc
 internal import QuorateConfiguration
-internal import QuorateCore
+internal import QuoratePlan
 internal import QuoratePKI
 
 /// Looks for manifests. It runs nothing of a plugin, and opens no library.

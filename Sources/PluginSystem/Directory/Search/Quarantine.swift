@@ -1,6 +1,6 @@
 internal import FoundationEssentials
 internal import Glibc
-public import QuorateCore
+public import QuoratePlan
 
 /// A plugin that broke the protocol while loading.
 public struct QuarantineEntry: Sendable, Codable, Hashable {

@@ -1,5 +1,5 @@
 internal import Glibc
-internal import QuorateCore
+internal import QuoratePlan
 
 /// A file's owner, and who may write it. A plugin's files must belong to root or the user, and no one else may write
 /// them: anyone who can decides what runs as the user.

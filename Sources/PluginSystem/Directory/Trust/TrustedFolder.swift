@@ -1,6 +1,6 @@
 internal import COpenBeneath
 internal import Glibc
-internal import QuorateCore
+internal import QuoratePlan
 internal import QuoratePluginMessages
 
 /// An open folder of plugins, with its faults.

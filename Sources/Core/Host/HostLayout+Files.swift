@@ -1,0 +1,7 @@
+extension HostLayout {
+  /// The file that lists the programs that Quorate has installed on the host.
+  public var installedRecord: String { quorateFolder + "/installed.json" }
+
+  /// Where a stage's files are kept before they are renamed into place.
+  func stagingFolder(of stage: Stage.ID) -> String { quorateFolder + "/staged-" + stage.rawValue }
+}
