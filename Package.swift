@@ -203,7 +203,7 @@ let package = Package(
       "Bundle",
       needs: [
         "QuorateBundledPlugins", "QuorateCore", "QuorateConfiguration", "QuoratePKI", "QuorateEtcd", "QuorateProcesses",
-        "QuorateProvisioning",
+        "QuorateProvisioning", "QuorateBackups", "QuoratePluginHost", "QuoratePluginDirectory",
       ]),
     library("CLibYAML", in: "Reading", pkgConfig: "yaml-0.1", package: "libyaml-dev"),
     library("COpenSSL", in: "PKI", pkgConfig: "libcrypto", package: "libssl-dev"),
@@ -334,7 +334,7 @@ let package = Package(
       ],
       resources: [.copy("Cases")]),
     tests("Backups", needs: ["QuorateBackups", "QuorateCore", "QuorateEtcdAPI", "QuorateTesting", "SnapshotMaker"]),
-    tests("Bundle", needs: ["QuorateBundle"]),
+    tests("Bundle", needs: ["QuorateBundle", "QuorateTesting"]),
     tests("Provisioning", needs: ["QuorateProvisioning", "QuoratePlan", "QuorateProcesses", "QuorateTesting"]),
     tests(
       "EndToEnd", at: "Tests/EndToEnd",

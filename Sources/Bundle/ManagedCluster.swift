@@ -1,20 +1,21 @@
 public import QuorateConfiguration
 public import QuorateCore
 
-/// A cluster that a program of your own looks after: what the command `quorate` does, with your own output, your own
-/// approval, and your own idea of when.
+/// A cluster that a program looks after. The command `quorate` is such a program: each of its verbs is one call here.
 ///
 /// ```swift
-/// let cluster = try ManagedCluster(configuration: "cluster.yaml")
-/// let change = try await cluster.carryOut(pipeline: "bootstrap") { event in print(event) }
+/// var cluster = try ManagedCluster(configuration: "cluster.yaml")
+/// cluster.onEvent = { print($0) }
+/// let change = try await cluster.apply()
 /// print("\(change.health.healthyVoters) members are healthy")
 /// ```
 ///
 /// Each call connects to the hosts, does its work and closes the connections. Calls that change something hold the locks of
-/// all hosts for that time, so another program, or somebody with the command, has to wait. Signals are left to your program,
-/// with one exception: `SIGPIPE` is ignored unless you handle it, since it would end the program when a connection is lost.
+/// all hosts for that time. Cancelling the task ends such a call after the current step, and the same call continues from
+/// there. Any number of clusters can be worked on at once.
 ///
-/// For more control, such as a restore, or plugins that are not linked into your program, use `ClusterRun` itself.
+/// Signals are left to your program, with one exception: `SIGPIPE` is ignored unless you handle it, since it would end the
+/// program when a connection is lost.
 public struct ManagedCluster: Sendable {
   /// What the cluster should be.
   public var spec: ClusterSpec
@@ -23,8 +24,11 @@ public struct ManagedCluster: Sendable {
   /// What is worth knowing about the configuration. No error is among it.
   public private(set) var warnings: [Finding] = []
 
-  /// The plugins that the configuration can name.
-  public var plugins: [PluginRegistration]
+  /// The plugins that are linked into your program. Those in `plugins.d` are found as the command finds them.
+  public var plugins: [PluginRegistration] {
+    get { finder.linked }
+    set { finder.linked = newValue }
+  }
   /// The folder that relative paths in plugins' settings start from.
   public var baseFolder: String
   /// Where passwords and passphrases come from. Without one, use an SSH agent, or a key without a passphrase.
@@ -38,20 +42,45 @@ public struct ManagedCluster: Sendable {
   public var programSupply: (any ProgramSupply)?
   /// Whether a snapshot is taken before data or membership is changed.
   public var takesSnapshots = true
+  /// How many seconds connecting to a host may take; nil: the transport's own setting.
+  public var connectTimeout: Double?
+
+  /// Receives what happens, as it happens, on any thread.
+  public var onEvent: @Sendable (ClusterEvent) -> Void = { _ in }
+  /// Decides before anything is changed. Return false to refuse, or throw a `RunFailure` that says why.
+  ///
+  /// Without it, everything is approved that loses no data.
+  public var approve: (@Sendable (Proposal) async throws -> Bool)?
+
+  /// What asks calls to stop, besides the cancellation of their task.
+  package var interruptions: InterruptionSource?
+  /// Whether each member's failure to give a snapshot is reported when it happens, instead of once for each reason.
+  package var reportsEachFailure = false
+  package var finder: PluginFinder
+  /// The configuration; nil: the specification was made in code, or is a saved plan's.
+  package var loaded: LoadedConfiguration?
+  /// The file that it was read from, which verbs keep up to date; nil: there is none.
+  var reference: ConfigurationReference?
+  /// The plan that ``apply(_:)`` carries out; nil: it makes one.
+  package var savedPlan: Plan?
 
   /// Reads a configuration.
   ///
   /// - Parameters:
   ///   - path: The file. A relative path starts from the current folder.
   ///   - environment: The environment in it whose values count; nil: none.
-  ///   - plugins: The plugins that it can name. Your own can be among them.
+  ///   - plugins: The plugins that are linked in. Your own can be among them.
   /// - Throws: ``ClusterProblem`` with everything that is wrong with the file.
   public init(
     configuration path: String, environment: String? = nil, plugins: [PluginRegistration] = BundledPlugins.all
   ) throws(ClusterProblem) {
-    let loader = ConfigurationLoader(
-      plugins: plugins.map(\.descriptor), workingFolder: ThisMachine.workingFolder, homeFolder: ThisMachine.homeFolder)
-    try self.init(loader.load(path: path, environment: environment), plugins: plugins)
+    try self.init(configuration: path, environment: environment, finder: PluginFinder(linked: plugins))
+  }
+
+  /// Reads a configuration, with your own settings for where plugins are.
+  public init(configuration path: String, environment: String? = nil, finder: PluginFinder) throws(ClusterProblem) {
+    let reference = ConfigurationReference(file: path, environment: environment, pluginFolders: finder.folders)
+    try self.init(finder.read(reference), reference, finder)
   }
 
   /// Takes a configuration that was read.
@@ -60,11 +89,17 @@ public struct ManagedCluster: Sendable {
   public init(
     _ loaded: LoadedConfiguration, plugins: [PluginRegistration] = BundledPlugins.all
   ) throws(ClusterProblem) {
-    guard let spec = loaded.spec, !loaded.findings.contains(where: { $0.severity == .error }) else {
+    try self.init(loaded, nil, PluginFinder(linked: plugins))
+  }
+
+  package init(
+    _ loaded: LoadedConfiguration, _ reference: ConfigurationReference?, _ finder: PluginFinder
+  ) throws(ClusterProblem) {
+    guard let spec = loaded.spec, !loaded.findings.hasErrors else {
       throw ClusterProblem(.configurationUnusable, loaded.findings)
     }
-    self.init(spec, pipelines: loaded.pipelines, baseFolder: loaded.baseFolder, plugins: plugins)
-    warnings = loaded.findings
+    self.init(spec, pipelines: loaded.pipelines, baseFolder: loaded.baseFolder)
+    (warnings, self.loaded, self.reference, self.finder) = (loaded.findings, loaded, reference, finder)
   }
 
   /// Takes a specification that was made in code.
@@ -73,7 +108,7 @@ public struct ManagedCluster: Sendable {
   ///   - spec: What the cluster should be.
   ///   - pipelines: Pipelines of its own.
   ///   - baseFolder: The folder that relative paths in plugins' settings start from; nil: the current one.
-  ///   - plugins: The plugins that it can name.
+  ///   - plugins: The plugins that are linked in.
   public init(
     _ spec: ClusterSpec, pipelines: [Pipeline] = [], baseFolder: String? = nil,
     plugins: [PluginRegistration] = BundledPlugins.all
@@ -81,7 +116,21 @@ public struct ManagedCluster: Sendable {
     self.spec = spec
     self.pipelines = pipelines
     self.baseFolder = baseFolder ?? ThisMachine.workingFolder
-    self.plugins = plugins
+    finder = PluginFinder(linked: plugins)
+  }
+
+  /// Takes hosts that no configuration describes: to ``adopt()`` them. Without hosts, it can check, prove and compare
+  /// snapshots.
+  public init(
+    name: String = "etcd", logins: [HostEndpoint], transport: PluginChoice = PluginChoice("ssh"),
+    finder: PluginFinder = PluginFinder()
+  ) {
+    let spec = ClusterSpec(
+      name: name, kubernetesVersion: nil, hosts: HostSpec.named(logins), transport: transport,
+      issuer: PluginChoice("openssl"), serviceManager: PluginChoice("process"),
+      manifestWriter: PluginChoice("unit-file"))
+    self.init(finder.completed(spec, baseFolder: ThisMachine.workingFolder))
+    self.finder = finder
   }
 }
 

@@ -1,5 +1,4 @@
 internal import Glibc
-internal import QuorateCore
 
 /// What a program finds on the machine that it runs on.
 package enum ThisMachine {
@@ -13,13 +12,51 @@ package enum ThisMachine {
   /// The user's home folder; nil: `HOME` is not set.
   package static var homeFolder: String? { variable("HOME") }
 
-  /// The folder for what programs keep between runs (XDG base directories), as the command `quorate` has it.
+  /// This program's own file; nil if the system does not say.
+  package static var program: String? { resolved("/proc/self/exe") }
+
+  /// A path without links; nil: nothing is there.
+  static func resolved(_ path: String) -> String? {
+    guard let resolved = realpath(path, nil) else { return nil }
+    defer { free(resolved) }
+    return String(cString: resolved)
+  }
+
+  /// A path in full: a relative one starts from the current folder. An empty one names nothing, and stays so.
+  package static func absolute(_ path: String) -> String {
+    if path.isEmpty || path.hasPrefix("/") { return path }
+    var path = path[...]
+    while path.hasPrefix("./") { path = path.dropFirst(2).drop { $0 == "/" } }
+    return path.isEmpty || path == "." ? workingFolder : (workingFolder == "/" ? "" : workingFolder) + "/" + path
+  }
+
+  /// The folder for a user's configuration of programs (XDG base directories).
+  package static var configurationFolder: String? {
+    if let folder = variable("XDG_CONFIG_HOME"), folder.hasPrefix("/") { return folder }
+    return homeFolder.map { $0 + "/.config" }
+  }
+
+  /// The folder for what programs keep between runs (XDG base directories).
   package static var stateFolder: String? {
     if let folder = variable("XDG_STATE_HOME"), folder.hasPrefix("/") { return folder }
     return homeFolder.map { $0 + "/.local/state" }
   }
 
-  /// The folder for what programs can fetch again (XDG base directories), as the command `quorate` has it.
+  /// The folder in which snapshots are while they are worked with.
+  static func workFolder() throws(RunFailure) -> String {
+    guard let stateFolder else {
+      throw RunFailure(
+        code: .snapshotFile, what: "there is no folder for snapshots", why: "HOME is not set", fix: "set HOME")
+    }
+    return "\(stateFolder)/quorate"
+  }
+
+  /// The folder of a cluster's snapshots.
+  package static func snapshotFolder(of cluster: String) throws(RunFailure) -> String {
+    try workFolder() + "/snapshots/\(cluster)"
+  }
+
+  /// The folder for what programs can download again (XDG base directories).
   ///
   /// - Throws: `RunFailure` if this machine does not say where it is.
   package static func cacheFolder() throws(RunFailure) -> String {
@@ -34,9 +71,7 @@ package enum ThisMachine {
   }
 
   /// Who holds the hosts' locks, in the form that `quorate unlock` reads: `ann on laptop, process 4711, since …`.
-  static var holder: String {
-    "\(whoAndWhere), process \(getpid()), since \(Instant(secondsSinceEpoch: Int64(now())).text)"
-  }
+  static var holder: String { "\(whoAndWhere), process \(getpid()), since \(moment().text)" }
 
   /// The login name, and this machine's.
   package static var whoAndWhere: String {
@@ -54,6 +89,9 @@ package enum ThisMachine {
     return Double(time.tv_sec) + Double(time.tv_nsec) / 1e9
   }
 
+  /// This moment.
+  @Sendable package static func moment() -> Instant { Instant(secondsSinceEpoch: Int64(now())) }
+
   /// Has a lost connection seen as a failed write, not as a signal that ends the program. A program that handles the signal
   /// itself is left alone.
   static func ignoreBrokenPipes() {
@@ -62,5 +100,6 @@ package enum ThisMachine {
     signal(SIGPIPE, SIG_IGN)
   }
 
-  private static func variable(_ name: String) -> String? { getenv(name).map { String(cString: $0) } }
+  /// An environment variable's value.
+  package static func variable(_ name: String) -> String? { getenv(name).map { String(cString: $0) } }
 }

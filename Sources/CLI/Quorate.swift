@@ -4,7 +4,7 @@ internal import CArguments
 internal import CCommit
 internal import Glibc
 internal import QuorateConfiguration
-internal import QuorateCore
+internal import QuorateBundle
 internal import QuoratePluginDirectory
 internal import QuoratePluginHost
 
@@ -22,15 +22,31 @@ struct Quorate: AsyncParsableCommand {
       69 a host was unreachable, 75 waiting for somebody else, 78 the configuration is wrong, 130 interrupted.
       """,
     version: Product.versionAndCommit,
-    subcommands: [
-      InitCommand.self, AdoptCommand.self, ValidateCommand.self, ConfigCommand.self, SchemaCommand.self,
-      PlanCommand.self, DiffCommand.self,
-      ApplyCommand.self, RunCommand.self, PipelinesCommand.self, VerifyCommand.self, HealthCommand.self,
-      StatusCommand.self, MemberCommand.self, DefragCommand.self, AlarmsCommand.self, CertsCommand.self,
-      ExportCommand.self, ImagesCommand.self, BundleCommand.self,
-      RunsCommand.self, ExplainCommand.self, PluginsCommand.self, SnapshotCommand.self, UnlockCommand.self,
-      ResetCommand.self,
-      RestoreCommand.self, UpgradeCommand.self,
+    groupedSubcommands: [
+      CommandGroup(
+        name: "Configuration",
+        subcommands: [
+          InitCommand.self, AdoptCommand.self, ValidateCommand.self, ConfigCommand.self, SchemaCommand.self,
+        ]),
+      CommandGroup(
+        name: "Setup",
+        subcommands: [
+          PlanCommand.self, ApplyCommand.self, RunCommand.self, PipelinesCommand.self, ExportCommand.self,
+          ImagesCommand.self, BundleCommand.self,
+        ]),
+      CommandGroup(
+        name: "Inspection",
+        subcommands: [StatusCommand.self, HealthCommand.self, DiffCommand.self, VerifyCommand.self, RunsCommand.self]),
+      CommandGroup(
+        name: "Maintenance",
+        subcommands: [
+          MemberCommand.self, CertsCommand.self, UpgradeCommand.self, DefragCommand.self, AlarmsCommand.self,
+          UnlockCommand.self, ResetCommand.self,
+        ]),
+      CommandGroup(name: "Backup", subcommands: [SnapshotCommand.self, RestoreCommand.self]),
+      CommandGroup(
+        name: "Other",
+        subcommands: [ExplainCommand.self, PluginsCommand.self, CompletionCommand.self, VersionCommand.self]),
     ])
 
   /// Unlike `CommandLine.arguments`, these are right even if a preloaded library has changed the environment.
@@ -53,10 +69,13 @@ struct Quorate: AsyncParsableCommand {
       } else {
         try command.run()
       }
-      await SnapshotPlace.running.close()
     } catch {
-      await SnapshotPlace.running.close()
-      exit(withError: error)
+      let message = fullMessage(for: error)
+      guard message.hasPrefix("Error: ") else { exit(withError: error) }
+      // The parser's errors begin as ours do.
+      let console = Console(format: .text)
+      console.complaint(console.styled("error:", .red) + message.dropFirst(6))
+      Glibc.exit(exitCode(for: error).rawValue)
     }
   }
 }
@@ -68,6 +87,9 @@ private struct UnknownCommand {
   let name: String
   /// The parts that there are.
   let known: [String]
+
+  /// What other tools call commands that Quorate has under another name.
+  private static let elsewhere = ["snapshot restore": "restore", "member list": "status"]
 
   /// nil if the arguments name an existing command, or none.
   static func find(in arguments: [String]) -> UnknownCommand? {
@@ -93,21 +115,19 @@ private struct UnknownCommand {
   /// Tells it, and ends the process.
   func end() -> Never {
     let near = NearestName.find(name, among: known)
+    let meant = Self.elsewhere[parent + name] ?? near.map { parent + $0 }
     let sorted = known.sorted { ($0 == near ? 0 : 1, $0) < ($1 == near ? 0 : 1, $1) }
     let list = sorted.map { parent + $0 }.joined(separator: ", ")
     ProblemReport(console: Console(format: .text)).report(
       Finding(
         .error, code: "usage.unknown-command",
-        what: "no command `\(parent)\(name)`" + (near.map { "; did you mean `\(parent)\($0)`?" } ?? ""),
+        what: "no command `\(parent)\(name)`" + (meant.map { "; did you mean `\($0)`?" } ?? ""),
         fix: "the commands are \(list); `quorate \(parent)--help` describes them"))
     Glibc.exit(ExitStatus.usage.rawValue)
   }
 }
 
-/// What this program is.
-enum Product {
-  static let version = "0.1.0"
-
+extension Product {
   /// What `--version` prints. Scripts read the version as the whole first line, so the commit has a line of its own.
   static var versionAndCommit: String {
     quorate_commit().map { "\(version)\ncommit \(String(cString: $0))" } ?? version

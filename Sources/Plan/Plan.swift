@@ -36,6 +36,8 @@ public struct Plan: Sendable, Codable, Hashable {
   public var otherHosts: [HostSpec] = []
   /// How to find out on each host why its member does not come up, by host name; nil: unknown when the plan was made.
   public var diagnoses: [String: MemberDiagnosis]?
+  /// True if its request takes data away.
+  package var losesData: Bool?
 
   /// Makes a plan.
   public init(

@@ -1,33 +1,12 @@
 import Foundation
 import QuorateBundle
+import Synchronization
 import Testing
 
-/// A cluster that a program manages itself. What that program does to a running one is shown by `PipelineScenarios`.
+/// A cluster that a program manages itself. What that program does to a running one is shown by `ParityTests`.
 @Suite struct ManagedClusterTests {
-  /// Provides a folder with a configuration of three members on this machine.
   private func withConfiguration(also line: String = "", _ body: (URL) async throws -> Void) async throws {
-    let folder = FileManager.default.temporaryDirectory.appending(path: "quorate-bundle-\(UUID().uuidString)")
-    try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
-    defer { try? FileManager.default.removeItem(at: folder) }
-    let hosts = (0...2).map { number in
-      "    - {name: infra\(number), address: 127.0.0.1, root: ./infra\(number), "
-        + "ports: {client: \(1024 + number * 10), peer: \(1025 + number * 10), metrics: \(1026 + number * 10)}}"
-    }
-    let text = """
-      apiVersion: quorate/v1
-      kind: EtcdCluster
-      metadata: {name: trial}
-      spec:
-        kubernetesVersion: v1.20.2
-        transport: {plugin: local}
-        serviceManager: {plugin: process}
-        manifestWriter: {plugin: unit-file}
-        hosts:
-      \(hosts.joined(separator: "\n"))
-      \(line)
-      """
-    try Data(text.utf8).write(to: folder.appending(path: "cluster.yaml"))
-    try await body(folder)
+    try await LocalCluster.with(also: line) { try await body($0.folder) }
   }
 
   @Test func `A configuration with an error is refused before any host is reached, and the error says where it is`()
@@ -82,17 +61,24 @@ import Testing
     }
   }
 
-  @Test func `A call in a cancelled task ends with CancellationError, and releases its locks`() async throws {
-    try await withConfiguration { folder in
-      let cluster = try ManagedCluster(configuration: folder.appending(path: "cluster.yaml").path)
-      let call = Task { try await cluster.carryOut(pipeline: "bootstrap") }
-      call.cancel()
-      await #expect(throws: CancellationError.self) { try await call.value }
-      // If the lock were still held, this call would be refused.
-      let problem = await #expect(throws: ClusterProblem.self) {
-        try await cluster.carryOut(pipeline: "bootstrap", approve: { _ in false })
+  @Test func `A call that is cancelled while it holds the lock ends with CancellationError, and releases it`()
+    async throws
+  {
+    try await LocalCluster.with { local in
+      let cluster = try local.managed()
+      let second = Mutex<ClusterProblem?>(nil)
+      let call = Task {
+        try await cluster.carryOut(pipeline: "bootstrap") { _ in
+        } approve: { _ in
+          let refused = await #expect(throws: ClusterProblem.self) { try await cluster.apply() }
+          second.withLock { $0 = refused }
+          withUnsafeCurrentTask { $0?.cancel() }
+          return true
+        }
       }
-      #expect(problem?.findings.contains { $0.code == "run.locked" } == false, "\(String(describing: problem))")
+      await #expect(throws: CancellationError.self) { try await call.value }
+      #expect(second.withLock { $0?.findings.map(\.code) } == ["run.locked"])
+      #expect(try await cluster.unlock().isEmpty)
     }
   }
 }

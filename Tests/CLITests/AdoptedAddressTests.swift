@@ -1,4 +1,4 @@
-import QuorateCore
+import QuorateBundle
 import Testing
 
 @testable import quorate
@@ -6,7 +6,7 @@ import Testing
 /// The hosts that `quorate adopt` is given.
 @Suite struct AdoptedAddressTests {
   @Test func `Hosts that share one address get different names, from their ports`() throws {
-    let logins = try AdoptCommand.logins(of: ["root@gw:2201", "root@gw:2202", "root@node3"])
+    let logins = HostSpec.named(try AdoptCommand.logins(of: ["root@gw:2201", "root@gw:2202", "root@node3"]))
     #expect(logins.map(\.name) == ["gw port 2201", "gw port 2202", "node3"])
     #expect(logins.map(\.endpoint.host) == ["gw", "gw", "node3"])
   }

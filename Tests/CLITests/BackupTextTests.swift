@@ -1,6 +1,6 @@
-import QuorateCore
 import Testing
 
+@testable import QuorateBundle
 @testable import quorate
 
 /// What `quorate status` and `quorate health` say about backups.
@@ -11,7 +11,7 @@ import Testing
     at now: String = "2026-11-29T09:00:00Z", hoursAhead: Int64 = 0
   ) throws -> BackupText {
     BackupText(
-      state: state, limits: limits, place: "/b", isExpected: isExpected, now: try #require(Instant(now)),
+      BackupStatus(state: state, limits: limits, place: "/b", isExpected: isExpected, now: try #require(Instant(now))),
       secondsAheadOfUTC: hoursAhead * 3600)
   }
 
@@ -68,21 +68,21 @@ import Testing
       lastProof: try trial("2026-11-28T06:00:00Z", seconds: 42))
     let text = try text(state)
     #expect(text.line == "last backup 40 minutes ago, the trial restore failed 3 hours ago")
-    #expect(text.findings.map(\.why) == ["/b/a.db: keys are missing"] && text.isWithinLimits)
+    #expect(text.status.findings.map(\.why) == ["/b/a.db: keys are missing"] && text.status.isWithinLimits)
   }
 
   @Test func `If there is no backup, the line says where one was looked for`() throws {
     #expect(try text(BackupState()).line == "no backup in /b")
-    #expect(try text(BackupState()).findings.isEmpty)
+    #expect(try text(BackupState()).status.findings.isEmpty)
     let failure = RunFailure(code: "snapshot.unreachable", what: "/b does not answer", why: "nothing came")
     #expect(try text(BackupState(fault: failure)).line == "last backup unknown")
-    #expect(try text(BackupState(fault: failure)).findings.map(\.why) == ["/b does not answer: nothing came"])
+    #expect(try text(BackupState(fault: failure)).status.findings.map(\.why) == ["/b does not answer: nothing came"])
   }
 
   @Test func `Before there is a cluster, no one misses its backups`() throws {
     let limits = BackupLimits(snapshotSeconds: 60)
-    #expect(try text(BackupState(), limits: limits).isWithinLimits == false)
+    #expect(try text(BackupState(), limits: limits).status.isWithinLimits == false)
     let before = try text(BackupState(), limits: limits, isExpected: false)
-    #expect(before.findings.isEmpty && before.isWithinLimits)
+    #expect(before.status.findings.isEmpty && before.status.isWithinLimits)
   }
 }

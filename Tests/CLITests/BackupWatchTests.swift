@@ -1,9 +1,10 @@
 import ArgumentParser
 import Foundation
-import QuorateCore
+import QuoratePluginDirectory
 import Testing
 
 @testable import QuorateBackups
+@testable import QuorateBundle
 @testable import quorate
 
 /// Backups are looked for in the store that keeps them.
@@ -42,11 +43,16 @@ import Testing
     _ arguments: [String], of clusterIDs: Set<String> = ["a1"], spec given: ClusterSpec? = nil
   ) async throws -> BackupText {
     let (options, spec) = (try BackupOptions.parse(arguments), try given ?? spec())
-    var watch = try BackupWatch(options.store, spec: spec, loaded: nil)
+    var watch = try ManagedCluster(spec).backupWatch(store: options.store, RunningPlugins())
     // A busy machine reads slowly.
     watch.patience = 60
-    return await watch.text(
-      await watch.look(), of: SnapshotSeries(clusterIDs: clusterIDs), limits: options.limits(spec), isExpected: true)
+    return await text(of: watch, clusterIDs, options.limits.overriding(spec))
+  }
+
+  private func text(of watch: BackupWatch, _ clusterIDs: Set<String>, _ limits: BackupLimits) async -> BackupText {
+    let state = await watch.state(await watch.look(), of: SnapshotSeries(clusterIDs: clusterIDs))
+    return BackupText(
+      BackupStatus(state: state, limits: limits, place: watch.address, isExpected: true, now: ThisMachine.moment()))
   }
 
   @Test func `The last backup in a folder is found, with its proof, whether the cluster answers or not`() async throws {
@@ -60,10 +66,10 @@ import Testing
       for ids in [["a1"], []] as [Set<String>] {
         let text = try await text(["--store", folder.path, "--max-backup-age", "1h"], of: ids)
         #expect(text.line == "last backup 40 minutes ago, proven 100 minutes ago, a restore takes 42 s")
-        #expect(text.findings.isEmpty && text.isWithinLimits)
+        #expect(text.status.findings.isEmpty && text.status.isWithinLimits)
       }
       let late = try await text(["--store", folder.path, "--max-backup-age", "40m"])
-      #expect(late.findings.map(\.code) == ["backup.old"] && !late.isWithinLimits)
+      #expect(late.status.findings.map(\.code) == ["backup.old"] && !late.status.isWithinLimits)
       // The cluster was made again on the same hosts.
       #expect(try await text(["--store", folder.path], of: ["b2"]).line == "no backup in \(folder.path)")
     }
@@ -84,7 +90,7 @@ import Testing
   @Test func `Options of the command override the configuration`() throws {
     var spec = try spec()
     spec.backupLimits = BackupLimits(snapshotSeconds: 60, proofSeconds: 3600)
-    let limits = try BackupOptions.parse(["--max-backup-age", "2d"]).limits(spec)
+    let limits = try BackupOptions.parse(["--max-backup-age", "2d"]).limits.overriding(spec)
     #expect(limits == BackupLimits(snapshotSeconds: 172_800, proofSeconds: 3600))
     #expect(throws: (any Error).self) { try BackupOptions.parse(["--max-proof-age", "0h"]) }
   }
@@ -93,8 +99,8 @@ import Testing
     let failure = await #expect(throws: RunFailure.self) { try await text(["--store", ""]) }
     #expect(failure?.code == "usage.store")
     let missing = try await text(["--store", "/nowhere/at-all"])
-    #expect(missing.line == "last backup unknown" && missing.isWithinLimits)
-    #expect(missing.findings.map(\.code) == ["backup.unknown"])
+    #expect(missing.line == "last backup unknown" && missing.status.isWithinLimits)
+    #expect(missing.status.findings.map(\.code) == ["backup.unknown"])
   }
 
   /// A store that does not answer until the caller gives up.
@@ -112,11 +118,9 @@ import Testing
     var watch = BackupWatch(
       of: try spec(), in: .success(SnapshotPlace(elsewhere: SilentStore(), address: "s3://backups/prod")))
     watch.patience = 0.01
-    let text = await watch.text(
-      await watch.look(), of: SnapshotSeries(clusterIDs: ["a1"]), limits: BackupLimits(snapshotSeconds: 3600),
-      isExpected: true)
-    #expect(text.line == "last backup unknown" && !text.isWithinLimits)
-    #expect(text.findings.first?.why.hasPrefix("s3://backups/prod does not answer") == true)
+    let text = await text(of: watch, ["a1"], BackupLimits(snapshotSeconds: 3600))
+    #expect(text.line == "last backup unknown" && !text.status.isWithinLimits)
+    #expect(text.status.findings.first?.why.hasPrefix("s3://backups/prod does not answer") == true)
   }
 
   @Test func `A call that cannot be stopped is left alone`() async {

@@ -1,4 +1,4 @@
-import QuorateCore
+import QuorateBundle
 import Testing
 
 @testable import quorate
@@ -21,5 +21,12 @@ import Testing
   @Test func `A line of JSON contains no control characters, and keeps its meaning`() {
     let line = JSONLine("x", [("text", .string("a\u{9B}b\u{7F}\u{202E}"))])
     #expect(line.text == #"{"type":"x","text":"a\u009bb\u007f\u202e"}"#)
+  }
+
+  @Test func `A long line is broken at spaces, but never within a command`() {
+    #expect("  why: one two three four".wrapped(to: 16, hanging: 7) == "  why: one two\n       three\n       four")
+    #expect(
+      "Next: run quorate reset --hosts infra0".wrapped(to: 16, hanging: 2)
+        == "Next: run\n  quorate reset --hosts infra0")
   }
 }

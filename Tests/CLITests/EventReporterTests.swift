@@ -1,4 +1,4 @@
-import QuorateCore
+import QuorateBundle
 import Testing
 
 @testable import quorate

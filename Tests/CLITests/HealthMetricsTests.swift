@@ -1,6 +1,6 @@
-import QuorateCore
 import Testing
 
+@testable import QuorateBundle
 @testable import quorate
 
 /// The file for node_exporter's textfile collector.
@@ -15,11 +15,11 @@ import Testing
         host: "infra1", peerURL: "https://10.0.0.7:2380", clientURL: "https://10.0.0.7:2379",
         health: .unreachable("nothing answers")),
     ])
-    let text = BackupText(
-      state: state, limits: BackupLimits(), place: "/b", isExpected: true, now: Instant(secondsSinceEpoch: 5000),
-      secondsAheadOfUTC: 0)
+    let backups = BackupStatus(
+      state: state, limits: BackupLimits(), place: "/b", isExpected: true, now: Instant(secondsSinceEpoch: 5000))
+    let members = observation.members.map { ClusterReport.Member(observation: $0) }
     return HealthMetrics(
-      cluster: cluster, isHealthy: false, health: ClusterHealth(observation), observation: observation, backups: text
+      report: ClusterReport(name: cluster, members: members, health: ClusterHealth(observation), backups: backups)
     ).text
   }
 

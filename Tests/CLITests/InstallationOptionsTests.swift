@@ -1,5 +1,5 @@
 import ArgumentParser
-import QuorateCore
+import QuorateBundle
 import Testing
 
 @testable import quorate
@@ -7,7 +7,8 @@ import Testing
 /// The source of the programs that hosts lack.
 @Suite struct InstallationOptionsTests {
   private func source(_ arguments: [String], _ configured: InstallationSpec? = nil) throws -> InstallationSpec? {
-    try InstallationOptions.parse(arguments).source(besides: configured)
+    let options = try InstallationOptions.parse(arguments)
+    return InstallationOptions.source(install: options.install, bundle: options.bundle, besides: configured)
   }
 
   @Test func `Without an option, the configuration decides`() throws {

@@ -1,4 +1,4 @@
-import QuorateCore
+import QuorateBundle
 import QuorateTesting
 import Testing
 

@@ -1,5 +1,5 @@
 import Foundation
-import QuorateCore
+import QuorateBundle
 import Testing
 
 @testable import quorate

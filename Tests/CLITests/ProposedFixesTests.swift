@@ -14,7 +14,7 @@ import Testing
   private static let otherNames: Set = [
     "mayStartPrograms", "pinFile", "keyCertSign", "timeoutSeconds", "minAvailable", "abi", "executable", "id",
     "isolation", "kinds", "library", "limits", "of", "type", "words", "wraps", "etcd.local", "infra0", "claimRef",
-    "imagePullSecrets",
+    "imagePullSecrets", "hostProgram",
   ]
 
   /// The text after each "quorate ", up to the end of the command.

@@ -1,5 +1,4 @@
 import Foundation
-import QuorateBundle
 import QuorateBackups
 import QuorateConfiguration
 import QuorateCore
@@ -7,6 +6,7 @@ import QuoratePluginDirectory
 import QuorateTesting
 import Testing
 
+@testable import QuorateBundle
 @testable import quorate
 
 /// What the program of format 1 stored can still be opened. `Tests/Released` has files that it wrote (its README says

@@ -104,9 +104,8 @@ import Testing
     let sources = URL(filePath: #filePath).appending(path: "../../../Sources").standardized
     // Templates are plugins from outside, which cannot see the constants.
     let exempt = ["Contracts/Values/FindingCode.swift", "PluginSystem/Templates/"]
-    let unconverted = ["CLI/", "Bundle/", "Backups/"]
     let files = try FileManager.default.subpathsOfDirectory(atPath: sources.path).filter { path in
-      path.hasSuffix(".swift") && !(exempt + unconverted).contains(where: path.hasPrefix)
+      path.hasSuffix(".swift") && !exempt.contains(where: path.hasPrefix)
     }
     try #require(files.count > 400)
     for file in files {

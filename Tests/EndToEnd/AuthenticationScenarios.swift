@@ -76,19 +76,20 @@ import Testing
       try await succeed(["upgrade", "--to", try await version(programs, someone), "--yes"], programs)
       try await traffic.expectAllIsWell(at: [0, 2, 4].map(laptop.clientURL))
 
-      guard let newer = ProcessInfo.processInfo.environment["QUORATE_NEWER_ETCD"] else { return }
-      let upgrade = ["upgrade", "--to", try await version(newer, someone), "--yes"]
-      let refused = try await someone.start(upgrade, programs: newer).ended()
-      #expect(
-        refused.status != 0 && refused.errorOutput.contains("etcd's authentication is on"), "\(refused.everything)")
-      try await type(refused.errorOutput, as: someone)
-      try await succeed(upgrade, newer)
-      let enabled = try await laptop.etcdctl(0, ["auth", "enable"])
-      try #require(enabled.status == 0, "\(enabled.everything)")
-      for arguments in [
-        ["health"], laptop.adding(3), ["member", "remove", "infra4", "--yes"], ["snapshot", "save", "one.db"],
-        ["health"],
-      ] { try await succeed(arguments, newer) }
+      if let newer = ProcessInfo.processInfo.environment["QUORATE_NEWER_ETCD"] {
+        let upgrade = ["upgrade", "--to", try await version(newer, someone), "--yes"]
+        let refused = try await someone.start(upgrade, programs: newer).ended()
+        #expect(
+          refused.status != 0 && refused.errorOutput.contains("etcd's authentication is on"), "\(refused.everything)")
+        try await type(refused.errorOutput, as: someone)
+        try await succeed(upgrade, newer)
+        let enabled = try await laptop.etcdctl(0, ["auth", "enable"])
+        try #require(enabled.status == 0, "\(enabled.everything)")
+        for arguments in [
+          ["health"], laptop.adding(3), ["member", "remove", "infra4", "--yes"], ["snapshot", "save", "one.db"],
+          ["health"],
+        ] { try await succeed(arguments, newer) }
+      }
     }
   }
 

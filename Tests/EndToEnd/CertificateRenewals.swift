@@ -146,7 +146,7 @@ import Testing
         """, to: "tools/mkdir", mode: 0o755)
       let unwritten = try await renew()
       #expect(unwritten.status == 1, "\(unwritten.everything)")
-      #expect(unwritten.errorOutput.contains("now: done on infra1, infra2; stopped within its steps: infra0"))
+      #expect(unwritten.errorOutput.contains("now: done on infra1, infra2; failed partway on infra0"))
       let last = try await serials()
       #expect(last[0] == after[0] && last[1] != after[1] && last[2] != after[2])
       #expect(try (0..<3).map(laptop.process) == processes)
@@ -208,7 +208,7 @@ import Testing
         "env", "PATH=\(tools.path):/usr/local/bin:/usr/bin:/bin", Repository.quorate, "certs", "renew", "server",
         "--yes")
       #expect(killed.status == 1, "\(killed.everything)")
-      #expect(killed.errorOutput.contains("stopped within its steps: infra1"), "\(killed.everything)")
+      #expect(killed.errorOutput.contains("failed partway on infra1"), "\(killed.everything)")
       let pki = laptop.root(1) + "/etc/kubernetes/pki/etcd"
       #expect(try Data(contentsOf: URL(filePath: pki + "/server.key")) != key)
       let check = try await someone.quorate("certs", "check")

@@ -174,7 +174,25 @@ import Testing
       let second = try await laptop.someone.run(example)
       #expect(second.status == 0 && !second.output.contains("stageStarted("), "\(second.everything)")
       let wrong = try await laptop.someone.run(example, "smok")
-      #expect(wrong.status != 0 && wrong.everything.contains("there is no pipeline smok"), "\(wrong.everything)")
+      #expect(wrong.status != 0 && wrong.everything.contains("there is no pipeline `smok`"), "\(wrong.everything)")
+    }
+  }
+
+  @Test(.enabled(if: example != nil, "examples/embedding is built by scripts/test"))
+  func `A program of twenty lines backs up, proves and restores, but only if it approves`() async throws {
+    let example = URL(filePath: try #require(Self.example)).deletingLastPathComponent().appending(path: "backup").path
+    try await Laptop.scenario(members: 1) { laptop in
+      try #require(try await laptop.someone.quorate("apply", "--yes").status == 0)
+      try #require(try await laptop.etcdctl(0, ["put", "kept", "yes"]).status == 0)
+      let ids = { try await laptop.etcdctl(0, ["member", "list"]).output }
+      let before = try await ids()
+      let refused = try await laptop.someone.run(example)
+      #expect(refused.status != 0 && refused.everything.contains("not approved"), "\(refused.everything)")
+      #expect(try await ids() == before)
+      let run = try await laptop.someone.run(example, "restore")
+      #expect(run.status == 0 && run.output.contains(".db is proven"), "\(run.everything)")
+      #expect(try await ids() != before)
+      #expect(try await laptop.etcdctl(0, ["get", "kept", "--print-value-only"]).output == "yes\n")
     }
   }
 

@@ -50,7 +50,7 @@ struct StoreScenarios {
       #expect(try await laptop.etcdctl(2, ["get", "late"]).output == "")
       #expect(!(saved.everything + restored.everything + someone.journals).contains("canary"))
       let pruned = try await someone.quorate("snapshot", "prune", "--keep", "1", "--yes")
-      #expect(pruned.output.contains("1 of at most 1 snapshots are in the store"), "\(pruned.everything)")
+      #expect(pruned.output.contains("Nothing to remove: 1 stays in the store"), "\(pruned.everything)")
     }
   }
 }

@@ -7,6 +7,7 @@ let package = Package(
   dependencies: [.package(name: "quorate", path: "../..")],
   targets: [
     .executableTarget(name: "embedding", dependencies: [.product(name: "QuorateBundle", package: "quorate")]),
+    .executableTarget(name: "backup", dependencies: [.product(name: "QuorateBundle", package: "quorate")]),
     .executableTarget(
       name: "step-by-step",
       dependencies: [

@@ -24,7 +24,7 @@ enum SnapshotBytes {
       if let copy, let why = SnapshotFilter.write(buffer[..<count], to: copy) {
         return .failure(
           RunFailure(
-            code: "snapshot.file", what: "cannot write a copy of \(path) on this machine", why: why,
+            code: .snapshotFile, what: "cannot write a copy of \(path) on this machine", why: why,
             fix: "make room on that disk"))
       }
       buffer.withUnsafeBytes { bytes in
@@ -42,7 +42,7 @@ enum SnapshotBytes {
     if let program, form != .plain {
       return .failure(
         RunFailure(
-          code: "snapshot.command", what: "\(program) does not turn \(path) into a snapshot",
+          code: .snapshotCommand, what: "\(program) does not turn \(path) into a snapshot",
           why: "its output does not begin like an etcd database",
           fix: "check the key, and that the command writes to its standard output"))
     }

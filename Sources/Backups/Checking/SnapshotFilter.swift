@@ -32,7 +32,7 @@ final class SnapshotFilter: Sendable {
     case .success(let started): process = started
     case .failure(let error):
       throw RunFailure(
-        code: "snapshot.command", what: "cannot start \(program)", why: error.text,
+        code: .snapshotCommand, what: "cannot start \(program)", why: error.text,
         fix: "install it, or correct --through")
     }
     let (stream, continuation) = AsyncStream.makeStream(of: Result<Void, RunFailure>.self)
@@ -84,7 +84,7 @@ final class SnapshotFilter: Sendable {
     }
     do throws(RunFailure) { try await finish() } catch { return error }
     return why.flatMap { $0 }.map {
-      RunFailure(code: "snapshot.file", what: "the snapshot cannot be read", why: $0, fix: "check the file")
+      RunFailure(code: .snapshotFile, what: "the snapshot cannot be read", why: $0, fix: "check the file")
     }
   }
 
@@ -102,7 +102,7 @@ final class SnapshotFilter: Sendable {
     for await case .failure(let failure) in done where failure.subject == .snapshot(.program) { return failure }
     guard error.subject == .etcd(.noSnapshot), hasStoppedReading else { return error }
     return RunFailure(
-      code: "snapshot.command", what: "\(program) did not take the whole snapshot",
+      code: .snapshotCommand, what: "\(program) did not take the whole snapshot",
       why: "it stopped reading before the snapshot's end", fix: "try the command by itself")
   }
 
@@ -148,7 +148,7 @@ final class SnapshotFilter: Sendable {
           said.append(contentsOf: buffer[..<min(count, max(0, 4096 - said.count))])
         } else if failure == nil, let error = write(buffer[..<count], to: output) {
           failure = RunFailure(
-            code: "snapshot.file", what: "cannot write the snapshot", why: error, fix: "check the space there")
+            code: .snapshotFile, what: "cannot write the snapshot", why: error, fix: "check the space there")
           process.signal(SIGTERM)
         }
       }
@@ -169,7 +169,8 @@ final class SnapshotFilter: Sendable {
       .joined(separator: "; ")
     return .failure(
       RunFailure(
-        code: status == .signalled("TERM") ? "snapshot.ended" : "snapshot.command", what: "\(program) failed",
+        code: status == .signalled("TERM") ? "snapshot.ended" : FindingCode.snapshotCommand.rawValue,
+        what: "\(program) failed",
         why: text.isEmpty ? how : "\(how) and said: \(text)", fix: "try the command by itself"))
   }
 

@@ -35,7 +35,7 @@ extension SnapshotInput {
     if let record, let difference = difference(between: checked, record) {
       let members = checked.contents.members.map(\.name).joined(separator: ", ")
       throw RunFailure(
-        code: "snapshot.other", what: "\(path) is a whole snapshot, but not the one that its record describes",
+        code: .snapshotOther, what: "\(path) is a whole snapshot, but not the one that its record describes",
         why: "the file's own checksum is right, but \(difference)",
         fix:
           "the file has revision \(checked.contents.revision) and the members \(members). If that is the one you want, "
@@ -78,14 +78,14 @@ extension RunFailure {
   /// The failure for a snapshot that nothing can be restored from.
   static func damaged(_ path: String, why: String) -> RunFailure {
     RunFailure(
-      code: "snapshot.damaged", what: "\(path) is not a complete snapshot", why: why,
+      code: .snapshotDamaged, what: "\(path) is not a complete snapshot", why: why,
       fix: "use another snapshot: `quorate snapshot status FILE` checks one without reaching a host")
   }
 
   /// The failure for a snapshot that went through a program, if none is given that undoes it.
   static func encrypted(_ path: String, by program: String, undoneBy command: String) -> RunFailure {
     RunFailure(
-      code: "snapshot.encrypted", what: "cannot look inside \(path)", why: "it went through \(program)",
+      code: .snapshotEncrypted, what: "cannot look inside \(path)", why: "it went through \(program)",
       fix: "give the command that undoes it: --through '\(command)'")
   }
 }

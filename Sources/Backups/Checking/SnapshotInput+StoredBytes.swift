@@ -36,6 +36,6 @@ extension RunFailure {
   /// The failure for a read that has just failed.
   static func unreadable(_ path: String) -> RunFailure {
     RunFailure(
-      code: "snapshot.file", what: "cannot read \(path)", why: String(cString: strerror(errno)), fix: "check the file")
+      code: .snapshotFile, what: "cannot read \(path)", why: String(cString: strerror(errno)), fix: "check the file")
   }
 }

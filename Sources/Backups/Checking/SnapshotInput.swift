@@ -91,7 +91,7 @@ package struct SnapshotInput: Sendable {
     if file >= 0, fstat(file, &status) == 0, status.st_mode & S_IFMT == S_IFREG { return file }
     let why = file < 0 ? String(cString: strerror(errno)) : "it is not a regular file"
     if file >= 0 { close(file) }
-    throw RunFailure(code: "snapshot.file", what: "cannot read \(path)", why: why, fix: "check the path")
+    throw RunFailure(code: .snapshotFile, what: "cannot read \(path)", why: why, fix: "check the path")
   }
 
   private func download(_ stored: Stored) throws(RunFailure) -> (SnapshotSource.Stream, Download?) {

@@ -14,7 +14,7 @@ package enum SnapshotFolder {
     guard destination.hasSuffix("/") || isFolder(destination) else { return destination }
     guard isFolder(destination) else {
       throw RunFailure(
-        code: "snapshot.file", what: "there is no folder \(destination)", why: "it ends with a slash and is not there",
+        code: .snapshotFile, what: "there is no folder \(destination)", why: "it ends with a slash and is not there",
         fix: "make it, for this user alone: mkdir -m 700 \(destination)")
     }
     let program = suffix.map { "." + parts(of: $0).name } ?? ""

@@ -118,7 +118,7 @@ extension RunFailure {
   /// The failure for a snapshot that did not pass.
   static func notProven(_ why: String) -> RunFailure {
     RunFailure(
-      code: "snapshot.not-proven", what: "the snapshot is not proven", why: why,
+      code: .snapshotNotProven, what: "the snapshot is not proven", why: why,
       fix: "take another one and prove it: quorate snapshot save, then quorate snapshot prove")
   }
 }

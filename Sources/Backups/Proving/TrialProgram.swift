@@ -132,5 +132,5 @@ extension RunFailure {
 
   /// The user ended the trial.
   static let cancelledTrial = RunFailure(
-    code: "transport.cancelled", what: "the trial was interrupted", why: "you stopped it")
+    code: .transportCancelled, what: "the trial was interrupted", why: "you stopped it")
 }

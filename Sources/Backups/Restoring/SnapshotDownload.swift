@@ -79,7 +79,7 @@ struct SnapshotDownload {
     }
     guard rename(new, path) == 0 else {
       throw RunFailure(
-        code: "snapshot.file", what: "cannot write \(path)", why: String(cString: strerror(errno)),
+        code: .snapshotFile, what: "cannot write \(path)", why: String(cString: strerror(errno)),
         fix: "check that disk")
     }
     try OperatorFiles().replace(

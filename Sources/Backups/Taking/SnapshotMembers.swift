@@ -51,7 +51,7 @@ extension SnapshotMembers {
     report(.failures(survey.failures, now: "no snapshot was taken"))
     if let denied = observation.denied {
       throw RunFailure(
-        host: denied.host, code: "etcd.denied", what: "no member gives a snapshot", why: denied.denial.why,
+        host: denied.host, code: .etcdDenied, what: "no member gives a snapshot", why: denied.denial.why,
         fix: denied.denial.fix)
     }
     if let missing = survey.notFounded(spec) {

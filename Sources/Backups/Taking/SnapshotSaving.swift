@@ -106,7 +106,7 @@ package struct SnapshotSaving: Sendable {
     if why == nil { why = try await SnapshotInput(path: file.path + PartialFile.suffix).formFault(against: record) }
     if let why {
       throw RunFailure(
-        code: "snapshot.command", what: "what \(program) wrote to its standard output is not the snapshot", why: why,
+        code: .snapshotCommand, what: "what \(program) wrote to its standard output is not the snapshot", why: why,
         fix:
           "let it write the data there, and nothing else: leave out options such as -o FILE, and send messages to its "
           + "standard error")

@@ -83,7 +83,7 @@ package struct BackupWatch: Sendable {
 
   private var silence: RunFailure {
     RunFailure(
-      code: "snapshot.unreachable", what: "\(address) does not answer",
+      code: .snapshotUnreachable, what: "\(address) does not answer",
       why: "nothing came for \(Int(patience)) seconds",
       fix: "quorate snapshot list asks again, and waits longer")
   }

@@ -1,7 +1,6 @@
 internal import ArgumentParser
 internal import QuorateBundle
 internal import QuorateConfiguration
-internal import QuorateCore
 internal import QuoratePKI
 internal import QuoratePluginDirectory
 
@@ -48,39 +47,21 @@ struct AdoptCommand: AsyncParsableCommand {
   func validate() throws { _ = try transportChoice(try Self.logins(of: hosts)) }
 
   func run() async throws {
-    let console = file == "-" ? outputOptions.dataConsole : outputOptions.console
-    console.begin("adopt")
-    let problems = ProblemReport(console: console)
-    if file != "-", OperatorFiles().exists(file) {
-      problems.report(
-        RunFailure(
-          code: "adopt.file-exists", what: "\(file) exists", why: "an existing file is never overwritten",
-          fix: "choose another file with -f, or move \(file) away"), now: "no host was contacted")
-      throw ExitStatus.failed.code
-    }
+    let console = outputOptions.begin("adopt", isData: file == "-")
     let logins = try Self.logins(of: hosts)
-    let choice = try transportChoice(logins)
-    let spec = plugins.shelf.completed(
-      ClusterSpec(
-        name: name, kubernetesVersion: nil, hosts: logins, transport: choice, issuer: PluginChoice("openssl"),
-        serviceManager: PluginChoice("process"), manifestWriter: PluginChoice("unit-file")),
-      baseFolder: ConfigurationOptions.workingFolder)
-    let driver = try RunDriver(spec: spec, loaded: nil, console: console, connection: connection)
-    let found: (inventory: Inventory?, findings: [Finding])
-    do {
-      found = try await driver.withConnections { try await look(logins, choice, driver) }
-    } catch { throw driver.fail(error, now: "nothing was written") }
-    let starter = found.inventory.map { StarterConfiguration(inventory: $0, name: name) }
-    let outcome = starter?.make(checkedBy: plugins.shelf.configurationLoader)
-    problems.report(found.findings + (outcome?.findings ?? []), now: "nothing was written")
-    guard let text = outcome?.text, !(outcome?.findings.contains { $0.severity == .error } ?? true) else {
-      throw ExitStatus.failed.code
+    let cluster = ManagedCluster(
+      name: name, logins: logins, transport: try transportChoice(logins), finder: plugins.finder())
+    let adopted = try await Invocation(cluster, console, connection).call(now: "no host was contacted") { cluster in
+      guard file != "-", OperatorFiles().exists(file) else { return try await cluster.adopt() }
+      throw RunFailure(
+        code: "adopt.file-exists", what: "\(file) exists", why: "an existing file is never overwritten",
+        fix: "choose another file with -f, or move \(file) away")
     }
     let next =
-      found.findings.contains { $0.subject == .stacked }
+      adopted.isStacked
       ? "status\(plugins.arguments(file: file)) shows how the cluster is"
       : "plan\(plugins.arguments(file: file)) shows what is wrong with the cluster"
-    try write(text, hosts: outcome?.hostCount ?? 0, next: next, console, problems)
+    try write(adopted.text, hosts: adopted.hostCount, next: next, console, ProblemReport(console: console))
   }
 
   private func write(_ text: String, hosts: Int, next: String, _ console: Console, _ problems: ProblemReport) throws {
@@ -92,8 +73,7 @@ struct AdoptCommand: AsyncParsableCommand {
       throw ExitStatus.failed.code
     }
     guard console.format == .text else {
-      console.result(
-        JSONLine("summary", [("outcome", .string("done")), ("file", .string(file)), ("hosts", .integer(hosts))]).text)
+      console.object("summary", [("outcome", .string("done")), ("file", .string(file)), ("hosts", .integer(hosts))])
       return
     }
     console.progress(
@@ -102,67 +82,17 @@ struct AdoptCommand: AsyncParsableCommand {
     )
   }
 
-  // MARK: looking
-
-  private func look(
-    _ logins: [HostSpec], _ choice: PluginChoice, _ driver: RunDriver
-  ) async throws -> (inventory: Inventory?, findings: [Finding]) {
-    var failures = await driver.run.connect()
-    let first = await driver.run.look(
-      Dictionary(uniqueKeysWithValues: logins.map { ($0.name, AdoptableHost.firstProbes($0)) }))
-    var hosts: [AdoptableHost] = []
-    for (host, seen) in first {
-      switch seen {
-      case .success(let seen): hosts.append(AdoptableHost(login: host, seen: seen))
-      case .failure(let failure): failures.append(failure)
-      }
-    }
-    let second = await driver.run.look(
-      Dictionary(uniqueKeysWithValues: hosts.map { ($0.login.name, $0.secondProbes) }))
-    for (host, seen) in second {
-      guard let index = hosts.firstIndex(where: { $0.login.name == host.name }) else { continue }
-      switch seen {
-      case .success(let seen): hosts[index].observed = seen
-      case .failure(let failure):
-        failures.append(failure)
-        hosts.remove(at: index)
-      }
-    }
-    let unanswered = hosts.compactMap(\.unanswered).map { ($0.name, $0) }
-    let asked = await driver.run.ask(Dictionary(uniqueKeysWithValues: unanswered))
-    for index in hosts.indices { hosts[index].asked = asked[hosts[index].login.name] }
-    driver.tell(failures, now: hosts.isEmpty ? "nothing was written" : "")
-    guard !hosts.isEmpty else { throw ExitStatus(of: failures.map(\.code)).code }
-    let unreachable = logins.filter { login in failures.contains { $0.host == login.name } }
-    var reader = AdoptedInventory(
-      hosts: hosts, unreachable: unreachable, transport: choice, toolkit: OpenSSLToolkit())
-    return reader.read()
-  }
-
-  // MARK: arguments
-
-  /// The hosts as they are logged in to, each with a name of its own; the address of a member is only known when it was
-  /// seen.
-  ///
   /// - Throws: `ValidationError` if one is not a host, or is named twice.
-  static func logins(of arguments: [String]) throws -> [HostSpec] {
-    var logins: [HostSpec] = []
-    for argument in arguments {
+  static func logins(of arguments: [String]) throws -> [HostEndpoint] {
+    try arguments.reduce(into: []) { logins, argument in
       guard let endpoint = Self.endpoint(argument) else {
         throw ValidationError("\(argument) is not a host: write it as [USER@]HOST[:PORT].")
       }
-      guard !logins.contains(where: { $0.endpoint.host == endpoint.host && $0.endpoint.port == endpoint.port }) else {
+      guard !logins.contains(where: { $0.host == endpoint.host && $0.port == endpoint.port }) else {
         throw ValidationError("\(argument) is named twice.")
       }
-      let address = IPAddress(endpoint.host) ?? .loopbackV4
-      logins.append(HostSpec(name: endpoint.host, address: address, endpoint: endpoint))
+      logins.append(endpoint)
     }
-    // Behind one address there may be several hosts, each by a port that leads to it.
-    let addresses = logins.map(\.endpoint.host)
-    for index in logins.indices where addresses.count(where: { $0 == addresses[index] }) > 1 {
-      logins[index].name = "\(addresses[index]) port \(logins[index].endpoint.port)"
-    }
-    return logins
   }
 
   private static func endpoint(_ text: String) -> HostEndpoint? {
@@ -192,21 +122,21 @@ struct AdoptCommand: AsyncParsableCommand {
     return HostEndpoint(host: String(rest), port: port, user: user)
   }
 
-  private func transportChoice(_ logins: [HostSpec]) throws -> PluginChoice {
+  private func transportChoice(_ logins: [HostEndpoint]) throws -> PluginChoice {
     guard
-      let descriptor = plugins.shelf.outside().with(BundledPlugins.all).map(\.descriptor).first(where: {
+      let descriptor = plugins.finder().outside().with(BundledPlugins.all).map(\.descriptor).first(where: {
         $0.kind == .transport && $0.id == transport
       })
     else { throw ValidationError("There is no transport \(transport); `quorate plugins` lists them.") }
     var settings: [String: SettingsValue] = [:]
     if let identityFile { settings["identityFile"] = .string(identityFile) }
     // What all hosts have in common is written once, where people look for it first.
-    let users = Set(logins.map(\.endpoint.user))
+    let users = Set(logins.map(\.user))
     if users.count == 1, let user = users.first ?? nil, descriptor.settings["user"] != nil {
       settings["user"] = .string(user)
     }
     if descriptor.settings["become"] != nil {
-      let isRoot = logins.allSatisfy { $0.endpoint.user == "root" }
+      let isRoot = logins.allSatisfy { $0.user == "root" }
       settings["become"] = .string(become ?? (isRoot ? "none" : "sudo"))
     }
     for setting in with {

@@ -1,8 +1,8 @@
 internal import ArgumentParser
-internal import QuorateCore
+internal import QuorateBundle
 
 /// `quorate alarms disarm`.
-struct AlarmsDisarmCommand: AsyncParsableCommand {
+struct AlarmsDisarmCommand: ChangingCommand {
   static let configuration = CommandConfiguration(
     commandName: "disarm", abstract: "Clears all active alarms; refused while the cause of one remains.",
     discussion: """
@@ -17,12 +17,5 @@ struct AlarmsDisarmCommand: AsyncParsableCommand {
   @OptionGroup var outputOptions: OutputOptions
   @OptionGroup var execution: ExecutionOptions
 
-  func run() async throws {
-    let console = outputOptions.console
-    console.begin("alarms disarm")
-    let (spec, loaded) = try configuration.load(console)
-    try await PlanApplication.carryOut(
-      "alarms disarm", .disarm, spec: spec, loaded: loaded, console: console, connection: connection,
-      execution: execution, next: "quorate health\(configuration.arguments)")
-  }
+  func run() async throws { try await perform("alarms disarm", .disarm, next: "quorate health") }
 }

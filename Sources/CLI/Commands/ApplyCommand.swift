@@ -1,9 +1,9 @@
 internal import ArgumentParser
 internal import QuorateConfiguration
-internal import QuorateCore
+internal import QuorateBundle
 
 /// `quorate apply`: plan, ask, carry out, verify.
-struct ApplyCommand: AsyncParsableCommand {
+struct ApplyCommand: ChangingCommand {
   static let configuration = CommandConfiguration(
     commandName: "apply", abstract: "Makes the cluster match the configuration.",
     discussion: """
@@ -23,45 +23,22 @@ struct ApplyCommand: AsyncParsableCommand {
   var plan: String?
 
   func run() async throws {
-    let console = outputOptions.console
-    console.begin("apply")
-    var saved: Plan?
-    var baseFolder: String?
-    var arguments = configuration.arguments
-    var spec: ClusterSpec
-    var loaded: LoadedConfiguration?
-    if let plan {
-      // Until the plan says what it was made from.
-      console.names(configuration.reference)
-      do {
-        let file = try SavedPlan.read(plan)
-        (saved, baseFolder) = (file.plan, file.baseFolder)
-        if let planned = file.configuration?.seen(from: ConfigurationOptions.workingFolder) {
-          arguments = planned.arguments
-          console.names(planned)
-        }
-      } catch {
-        if let failure = error as? RunFailure {
-          ProblemReport(console: console).report(failure, now: "nothing was changed on any host")
-        }
-        throw ExitStatus.failed.code
-      }
-    }
-    if let plan = saved {
-      var loader = ConfigurationOptions.loader
-      if let baseFolder { loader.workingFolder = baseFolder }
-      let (complete, findings) = loader.readingSecrets(of: plan)
-      ProblemReport(console: console).report(findings)
-      guard findings.isEmpty else { throw ExitStatus.configuration.code }
-      (saved, spec) = (complete, complete.spec)
-    } else {
-      (spec, loaded) = try configuration.load(console)
-    }
-    spec.installation = installation.source(besides: spec.installation)
+    var invocation = try plan.map(prepare(saved:)) ?? prepare("apply")
+    installation.apply(to: &invocation.cluster)
     // Another plan follows this one, and should be read first.
-    let next = saved?.onlyResumes == true ? "plan" : "status"
-    try await PlanApplication.carryOut(
-      "apply", selection: saved?.selection, saved: saved, spec: spec, loaded: loaded, baseFolder: baseFolder,
-      console: console, connection: connection, execution: execution, next: "quorate \(next)\(arguments)")
+    let next = invocation.cluster.savedPlan?.onlyResumes == true ? "quorate plan" : "quorate status"
+    try await invocation.change(execution, next: next) { try await $0.apply() }
+  }
+
+  private func prepare(saved path: String) throws -> Invocation {
+    let console = outputOptions.begin("apply")
+    // Until the plan says what it was made from.
+    console.names(configuration.reference)
+    do {
+      let saved = try SavedPlan.read(path)
+      if let planned = saved.configuration { console.names(planned.seen(from: ThisMachine.workingFolder)) }
+      let cluster = try ManagedCluster(saved, finder: PluginOptions([]).finder())
+      return Invocation(cluster, console, connection, journaled: "apply", showsDifferences: execution.diff)
+    } catch { throw ProblemReport(console: console).report(error) }
   }
 }

@@ -1,5 +1,5 @@
 internal import ArgumentParser
-internal import QuorateCore
+internal import QuorateBundle
 internal import QuorateProvisioning
 
 /// `quorate bundle`: one file with all that hosts need, for sites without a network.

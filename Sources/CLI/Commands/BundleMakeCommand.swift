@@ -1,7 +1,6 @@
 internal import ArgumentParser
 internal import Glibc
 internal import QuorateBundle
-internal import QuorateCore
 internal import QuorateProvisioning
 
 /// `quorate bundle make`: fetches all that hosts need, and puts it into one file.
@@ -54,8 +53,7 @@ struct BundleMakeCommand: AsyncParsableCommand {
   }
 
   func run() async throws {
-    let console = outputOptions.console
-    console.begin("bundle make")
+    let console = outputOptions.begin("bundle make")
     do throws(RunFailure) {
       guard let kubernetes = Version(kubernetesVersion) else { return }
       let order = try BundleOrder(
@@ -69,29 +67,17 @@ struct BundleMakeCommand: AsyncParsableCommand {
       let isStopped = error.subject == .connection(.cancelled)
       ProblemReport(console: console).report(
         error, now: "no bundle was written; what was fetched is kept for the next run")
-      throw console.end(isStopped ? ExitStatus.interrupted.code : ExitStatus(of: [error.code]).code)
+      throw console.end(isStopped ? ExitStatus.interrupted.code : ExitStatus(of: [error]).code)
     }
   }
 
   /// Makes the bundle. The first Ctrl-C ends what is under way, the second one the program.
   private func fill(_ file: String, _ order: BundleOrder, _ console: Console) async throws(RunFailure) -> BundleIndex {
     let cacheFolder = try ThisMachine.cacheFolder()
-    let interruption = Interruption(stop: StopSignal(), report: {})
-    defer { interruption.end() }
-    let path = ConfigurationOptions.absolute(file)
-    let isReplacing = replace
+    let (path, isReplacing) = (ThisMachine.absolute(file), replace)
     let downloads = DownloadReporter(console: console, journal: nil)
-    let filling = Task { () -> Result<BundleIndex, RunFailure> in
-      do throws(RunFailure) {
-        return .success(
-          try await order.fill(
-            path, isReplacing: isReplacing, cacheFolder: cacheFolder, report: downloads.report))
-      } catch { return .failure(error) }
+    return try await Interruption.cancelling(Signals.listen) { () async throws(RunFailure) in
+      try await order.fill(path, isReplacing: isReplacing, cacheFolder: cacheFolder, report: downloads.report)
     }
-    interruption.cancelsAtOnce {
-      filling.cancel()
-      for number in [SIGINT, SIGTERM, SIGHUP] { signal(number, SIG_DFL) }
-    }
-    return try await filling.value.get()
   }
 }

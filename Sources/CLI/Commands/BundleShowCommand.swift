@@ -1,5 +1,5 @@
 internal import ArgumentParser
-internal import QuorateCore
+internal import QuorateBundle
 internal import QuorateProvisioning
 
 /// `quorate bundle show`: what a bundle is for, and what it has.
@@ -17,13 +17,12 @@ struct BundleShowCommand: AsyncParsableCommand {
   @OptionGroup var outputOptions: OutputOptions
 
   func run() async throws {
-    let console = outputOptions.console
-    console.begin("bundle show")
+    let console = outputOptions.begin("bundle show")
     do throws(RunFailure) {
-      console.show(try BundleIndex(ofBundleAt: ConfigurationOptions.absolute(file)), path: file)
+      console.show(try BundleIndex(ofBundleAt: ThisMachine.absolute(file)), path: file)
     } catch {
       ProblemReport(console: console).report(error, now: "no host can be installed from \(file)")
-      throw console.end(ExitStatus(of: [error.code]).code)
+      throw console.end(ExitStatus(of: [error]).code)
     }
   }
 }

@@ -1,8 +1,8 @@
 internal import ArgumentParser
-internal import QuorateCore
+internal import QuorateBundle
 
 /// `quorate certs check`: how every certificate is, and how long it lasts.
-struct CertsCheckCommand: AsyncParsableCommand {
+struct CertsCheckCommand: ClusterCommand {
   static let configuration = CommandConfiguration(
     commandName: "check",
     abstract: "Checks every certificate: days left, issuer, names, key, mode, and what members really present.",
@@ -66,43 +66,25 @@ struct CertsCheckCommand: AsyncParsableCommand {
   }
 
   func run() async throws {
-    let console = outputOptions.console
-    console.begin("certs check")
-    let (spec, loaded) = try configuration.load(console)
-    let named = controlPlane.separatedAtCommas.compactMap { NodeAddress($0) }.map(\.host)
-    if let node = named.first, spec.transport.plugin == "local" {
-      ProblemReport(console: console).report(
-        RunFailure(
-          code: "usage.no-root", what: "--control-plane does not say which folder of this machine \(node.name) is",
-          why: "the transport is `local`, and a host without a `root` would be this machine's /",
-          fix: "add the node to `controlPlane` in the configuration, with its `root`"),
-        now: "nothing was changed on any host")
-      throw ExitStatus.usage.code
-    }
-    let driver = try RunDriver(spec: spec, loaded: loaded, console: console, connection: connection)
-    do {
-      let nodes = spec.controlPlane + named
-      let (survey, check, plane) = try await driver.withConnections {
-        let unreachable = nodes.isEmpty ? [] : await driver.run.connect(to: nodes)
-        var survey = try await driver.survey(locking: false)
-        survey.failures += unreachable
-        return (
-          survey,
-          try await driver.run.checkCertificates(
-            survey, nodes: nodes, exported: exported, thresholds: thresholds(spec)),
-          try await driver.run.controlPlane(in: survey)
-        )
+    let invocation = try begin("certs check", connection)
+    try await invocation.call { cluster in
+      let report = try await cluster.checkCertificates(
+        nodes: controlPlane.separatedAtCommas.compactMap { NodeAddress($0)?.host }, exported: exported,
+        thresholds: thresholds(cluster.spec))
+      let check = report.check
+      if let textfile {
+        try PrometheusText.write(CertificateMetrics(check, cluster: cluster.spec.name).text, to: textfile)
       }
-      if let textfile { try PrometheusText.write(CertificateMetrics(check, cluster: spec.name).text, to: textfile) }
-      let text = CertificateText(console: console)
-      text.show(check, of: spec)
-      // Before there is a cluster, certificates are missing everywhere, and none can be renewed.
-      driver.tell(survey.versionFindings + (survey.notFounded(spec).map { [$0] } ?? check.findings))
-      driver.tell([plane.unknown(besides: named)].compactMap(\.self))
-      driver.tell(survey.failures, now: "nothing was changed on any host")
+      let text = CertificateText(console: invocation.console)
+      text.show(check, of: cluster.spec)
+      invocation.tell(
+        report.findings, report.failures, now: report.failures.isEmpty ? "" : ClusterProblem.nothingChanged)
       text.summarize(check)
-      if let status = Self.status(check, survey.failures) { throw status.code }
-    } catch { throw driver.fail(error, now: "nothing was changed on any host") }
+      // The worst decides; a host that is not reached may hide something worse than a warning.
+      if check.level == .critical { throw ExitStatus.failed.code }
+      try ExitStatus.check(report.failures)
+      if check.level == .warning { throw ExitStatus.changesDue.code }
+    }
   }
 
   private func thresholds(_ spec: ClusterSpec) -> CertificateCheck.Thresholds {
@@ -115,12 +97,5 @@ struct CertsCheckCommand: AsyncParsableCommand {
       thresholds.warningSeconds = max(thresholds.warningSeconds, critical.seconds)
     }
     return thresholds
-  }
-
-  /// The worst decides; a host that is not reached may hide something worse than a warning.
-  private static func status(_ check: CertificateCheck, _ failures: [RunFailure]) -> ExitStatus? {
-    if check.level == .critical { return .failed }
-    if !failures.isEmpty { return ExitStatus(of: failures.map(\.code)) }
-    return check.level == .warning ? .changesDue : nil
   }
 }

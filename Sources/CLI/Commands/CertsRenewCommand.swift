@@ -1,9 +1,9 @@
 internal import ArgumentParser
 internal import QuorateConfiguration
-internal import QuorateCore
+internal import QuorateBundle
 
 /// `quorate certs renew`: new pairs if they are due or asked for.
-struct CertsRenewCommand: AsyncParsableCommand {
+struct CertsRenewCommand: ChangingCommand {
   static let configuration = CommandConfiguration(
     commandName: "renew",
     abstract: "Replaces certificates that expire soon, each with a new key, without restarting a member.",
@@ -48,26 +48,11 @@ struct CertsRenewCommand: AsyncParsableCommand {
   }
 
   func run() async throws {
-    let console = outputOptions.console
-    console.begin("certs renew")
-    let (spec, loaded) = try configuration.load(console)
-    let chosen = hosts.separatedAtCommas
-    let known = (spec.hosts + spec.controlPlane).map(\.name)
-    if let unknown = chosen.first(where: { !known.contains($0) }) {
-      let near = NearestName.find(unknown, among: known).map { "did you mean `\($0)`? " } ?? ""
-      ProblemReport(console: console).report(
-        RunFailure(
-          code: "usage.unknown-name", what: "there is no host `\(unknown)`", why: "",
-          fix: "\(near)known: \(known.joined(separator: ", "))"), now: "nothing was done")
-      throw ExitStatus.usage.code
-    }
     let request = RenewalRequest(
-      withinSeconds: within?.seconds, hosts: chosen.isEmpty ? nil : chosen,
+      withinSeconds: within?.seconds, hosts: hosts.isEmpty ? nil : hosts.separatedAtCommas,
       roles: names.isEmpty || names.contains("all")
         ? nil : CertificateRole.allCases.filter { names.contains($0.rawValue) },
       isUnconditional: !names.isEmpty && within == nil)
-    try await PlanApplication.carryOut(
-      "certs renew", .renew(request), spec: spec, loaded: loaded, console: console, connection: connection,
-      execution: execution, next: "quorate certs check\(configuration.arguments)")
+    try await perform("certs renew", .renew(request), next: "quorate certs check")
   }
 }

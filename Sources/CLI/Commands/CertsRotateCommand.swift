@@ -1,8 +1,8 @@
 internal import ArgumentParser
-internal import QuorateCore
+internal import QuorateBundle
 
 /// `quorate certs rotate-ca`: another CA, while clients write.
-struct CertsRotateCommand: AsyncParsableCommand {
+struct CertsRotateCommand: ChangingCommand {
   static let configuration = CommandConfiguration(
     commandName: "rotate-ca",
     abstract:
@@ -38,14 +38,8 @@ struct CertsRotateCommand: AsyncParsableCommand {
   }
 
   func run() async throws {
-    let console = outputOptions.console
-    console.begin("certs rotate-ca")
-    let (spec, loaded) = try configuration.load(console)
-    let request = RotationRequest(undoes: undo, until: until)
-    let isLast = until == nil || until == .trustNew
-    try await PlanApplication.carryOut(
-      "certs rotate-ca", .rotateCA(request), spec: spec, loaded: loaded, console: console, connection: connection,
-      execution: execution, next: "quorate certs \(isLast ? "check" : "rotate-ca")\(configuration.arguments)")
+    let next = until == nil || until == .trustNew ? "quorate certs check" : "quorate certs rotate-ca"
+    try await perform("certs rotate-ca", .rotateCA(RotationRequest(undoes: undo, until: until)), next: next)
   }
 }
 

@@ -1,5 +1,5 @@
 internal import ArgumentParser
-internal import QuorateCore
+internal import QuorateBundle
 
 /// `quorate certs timer`: certificates are checked by the clock, from this machine, and renewed if that is wanted.
 struct CertsTimerCommand: AsyncParsableCommand {
@@ -46,9 +46,8 @@ struct CertsTimerCommand: AsyncParsableCommand {
   }
 
   func run() async throws {
-    let console = outputOptions.console
-    console.begin("certs timer")
-    let (spec, _) = try configuration.load(console)
+    let console = outputOptions.begin("certs timer")
+    let spec = try configuration.load(console).spec
     try await OperatorTimer.carryOut(
       timer, calendar: calendar, console: console, connection: connection,
       timer: { () throws(RunFailure) in try described(spec) }

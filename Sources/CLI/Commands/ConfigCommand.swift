@@ -1,6 +1,6 @@
 internal import ArgumentParser
 internal import QuorateConfiguration
-internal import QuorateCore
+internal import QuorateBundle
 
 /// `quorate config`: the configuration as it takes effect, and where each value comes from.
 struct ConfigCommand: AsyncParsableCommand {
@@ -23,10 +23,9 @@ struct ConfigCommand: AsyncParsableCommand {
   var defaults = true
 
   func run() async throws {
-    let console = outputOptions.console
-    console.begin("config")
-    let (spec, loaded) = try configuration.load(console)
-    guard let effective = loaded.effective else { throw ExitStatus.configuration.code }
+    let console = outputOptions.begin("config")
+    let cluster = try configuration.load(console)
+    guard let effective = cluster.loaded?.effective else { throw ExitStatus.configuration.code }
     guard console.format == .json else {
       let text = effective.yaml(origins: origins, defaults: defaults)
       console.result(String(text.dropLast()))
@@ -34,14 +33,12 @@ struct ConfigCommand: AsyncParsableCommand {
     }
     let settings = effective.settings(defaults: defaults)
     for setting in settings { console.result(line(setting).text) }
-    console.result(
-      JSONLine(
-        "summary",
-        [
-          ("cluster", .string(spec.name)), ("environment", .optional(configuration.environment)),
-          ("settings", .integer(settings.count)), ("defaults", .integer(settings.count { $0.origin == nil })),
-        ]
-      ).text)
+    console.object(
+      "summary",
+      [
+        ("cluster", .string(cluster.spec.name)), ("environment", .optional(configuration.environment)),
+        ("settings", .integer(settings.count)), ("defaults", .integer(settings.count { $0.origin == nil })),
+      ])
   }
 
   private func line(_ setting: EffectiveConfiguration.Setting) -> JSONLine {

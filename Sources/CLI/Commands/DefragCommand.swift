@@ -1,8 +1,8 @@
 internal import ArgumentParser
-internal import QuorateCore
+internal import QuorateBundle
 
 /// `quorate defrag`.
-struct DefragCommand: AsyncParsableCommand {
+struct DefragCommand: ChangingCommand {
   static let configuration = CommandConfiguration(
     commandName: "defrag", abstract: "Frees unused space in the members' databases, one member at a time.",
     discussion: """
@@ -37,14 +37,7 @@ struct DefragCommand: AsyncParsableCommand {
   @OptionGroup var execution: ExecutionOptions
 
   func run() async throws {
-    let console = outputOptions.console
-    console.begin("defrag")
-    let (spec, loaded) = try configuration.load(console)
-    let request: PlanRequest =
-      way.map { .defragmenting(names, compacting: compact, offline: $0 == .offline) }
-      ?? .defragment(names, compacting: compact)
-    try await PlanApplication.carryOut(
-      "defrag", request, spec: spec, loaded: loaded, console: console,
-      connection: connection, execution: execution, next: "quorate status\(configuration.arguments)")
+    let request = way.map { PlanRequest.defragmenting(names, compacting: compact, offline: $0 == .offline) }
+    try await perform("defrag", request ?? .defragment(names, compacting: compact))
   }
 }

@@ -1,8 +1,8 @@
 internal import ArgumentParser
-internal import QuorateCore
+internal import QuorateBundle
 
 /// `quorate diff`: what on the hosts differs from the configuration.
-struct DiffCommand: AsyncParsableCommand {
+struct DiffCommand: ClusterCommand {
   static let configuration = CommandConfiguration(
     commandName: "diff", abstract: "Shows what on the hosts differs from the configuration; changes nothing.",
     discussion: """
@@ -18,34 +18,21 @@ struct DiffCommand: AsyncParsableCommand {
   var brief = false
 
   func run() async throws {
-    let console = outputOptions.console
-    console.begin("diff")
-    let (spec, loaded) = try configuration.load(console)
-    let driver = try RunDriver(spec: spec, loaded: loaded, console: console, connection: connection)
-    do {
-      let (survey, found, plane, trouble) = try await driver.withConnections {
-        let survey = try await driver.survey(locking: false)
-        let found = try await driver.run.drift(survey)
-        let isClean =
-          found.drift.isEmpty && survey.failures.isEmpty && !found.findings.contains { $0.severity == .error }
-        let trouble = isClean ? await driver.trouble(survey) : nil
-        return (survey, found, try await driver.run.controlPlane(in: survey), trouble)
-      }
-      let (drift, failures) = (found.drift + plane.drift, survey.failures + plane.relevantFailures)
-      for host in spec.hosts + spec.controlPlane { show(drift.filter { $0.host == host.name }, of: host, console) }
-      ControlPlaneText(plane: plane, console: console).show()
-      driver.tell(found.findings + plane.faults + plane.openChanges + plane.notes)
-      driver.tell(survey.failures + plane.failures, now: "nothing was changed on any host")
-      let errors = found.findings.filter { $0.severity == .error }
-      summarize(
-        drift, spec, console, isComplete: failures.isEmpty && errors.isEmpty,
-        isHealthy: trouble == nil && plane.isHealthy)
-      if !failures.isEmpty { throw ExitStatus(of: failures.map(\.code)).code }
-      if !drift.isEmpty { throw ExitStatus.changesDue.code }
-      if !errors.isEmpty { throw ExitStatus(of: errors.map(\.code)).code }
-      if let trouble { driver.tell(trouble.findings, now: "nothing was changed on any host") }
-      if trouble != nil || !plane.isHealthy { throw ExitStatus.failed.code }
-    } catch { throw driver.fail(error, now: "nothing was changed on any host") }
+    let invocation = try begin("diff", connection)
+    let (console, spec) = (invocation.console, invocation.cluster.spec)
+    let report = try await invocation.call { try await $0.drift() }
+    let (drift, plane) = (report.drift, report.controlPlane)
+    for host in spec.hosts + spec.controlPlane { show(drift.filter { $0.host == host.name }, of: host, console) }
+    ControlPlaneText(plane: plane, console: console).show()
+    invocation.tell(report.findings)
+    invocation.tell(
+      [], report.failures + plane.failures.filter { !report.failures.contains($0) }, now: ClusterProblem.nothingChanged)
+    summarize(drift, spec, console, isComplete: report.isComplete, isHealthy: report.isHealthy)
+    try ExitStatus.check(report.failures)
+    if !drift.isEmpty { throw ExitStatus.changesDue.code }
+    if !report.isComplete { throw ExitStatus(ofErrorsIn: report.errors).code }
+    invocation.tell(report.memberFaults, now: ClusterProblem.nothingChanged)
+    if !report.isHealthy { throw ExitStatus.failed.code }
   }
 
   private func show(_ drift: [Drift], of host: HostSpec, _ console: Console) {
@@ -54,18 +41,16 @@ struct DiffCommand: AsyncParsableCommand {
     for item in drift {
       let lines = brief ? [] : item.change.map { $0.isAddition ? [] : ContentDifference($0).lines } ?? []
       guard console.format == .text else {
-        console.result(
-          JSONLine(
-            "drift",
-            [
-              ("host", .string(item.host)), ("kind", .string(item.kind.rawValue)), ("path", .optional(item.path)),
-              ("differences", .strings(item.differences)), ("lines", .strings(lines)),
-            ]
-          ).text)
+        console.object(
+          "drift",
+          [
+            ("host", .string(item.host)), ("kind", .string(item.kind.rawValue)), ("path", .optional(item.path)),
+            ("differences", .strings(item.differences)), ("lines", .strings(lines)),
+          ])
         continue
       }
       let what = [item.path, item.differences.joined(separator: "; ")].compactMap(\.self).joined(separator: "  ")
-      console.result("  \(item.kind.rawValue.padded(to: 11)) \(what)")
+      console.result("  \(item.kind.rawValue.padded(to: 11)) \(what)", hanging: 14)
       for line in lines { console.result("                \(coloured(line, console))") }
     }
   }
@@ -79,14 +64,12 @@ struct DiffCommand: AsyncParsableCommand {
   ) {
     let hosts = Set(drift.map(\.host)).count
     guard console.format == .text else {
-      console.result(
-        JSONLine(
-          "summary",
-          [
-            ("cluster", .string(spec.name)), ("drift", .integer(drift.count)), ("hosts", .integer(hosts)),
-            ("complete", .boolean(isComplete)),
-          ]
-        ).text)
+      console.object(
+        "summary",
+        [
+          ("cluster", .string(spec.name)), ("drift", .integer(drift.count)), ("hosts", .integer(hosts)),
+          ("complete", .boolean(isComplete)),
+        ])
       return
     }
     let count = spec.hosts.count + spec.controlPlane.count

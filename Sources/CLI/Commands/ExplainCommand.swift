@@ -1,5 +1,5 @@
 internal import ArgumentParser
-internal import QuorateCore
+internal import QuorateBundle
 
 /// `quorate explain`: what the code of an error means, and what to do about it.
 struct ExplainCommand: AsyncParsableCommand {
@@ -15,32 +15,31 @@ struct ExplainCommand: AsyncParsableCommand {
   @OptionGroup var outputOptions: OutputOptions
 
   func run() async throws {
-    let console = outputOptions.console
-    console.begin("explain")
+    let console = outputOptions.begin("explain")
     let explanations = Explanation.matching(code)
     guard !explanations.isEmpty else {
       let fix =
         Explanation.nearestCode(to: code).map { "did you mean `\($0)`?" }
-        ?? "copy it from the error; docs/reference/errors.md lists all codes"
+        ?? Manual.located("copy it from the error; docs/reference/errors.md lists all codes")
       ProblemReport(console: console).report(
         RunFailure(code: "usage.unknown-name", what: "there is no code `\(code)`", why: "", fix: fix), now: "")
       throw console.end(ExitStatus.usage.code)
     }
     for explanation in explanations {
       guard console.format == .text else {
-        console.result(
-          JSONLine(
-            "explanation",
-            [
-              ("code", .string(explanation.code)), ("meaning", .string(explanation.meaning)),
-              ("fix", .string(explanation.cure)),
-            ]
-          ).text)
+        console.object(
+          "explanation",
+          [
+            ("code", .string(explanation.code)), ("meaning", .string(explanation.meaning)),
+            ("fix", .string(explanation.cure)),
+          ])
         continue
       }
-      console.result("\(console.styled(explanation.code, .bold)): \(explanation.meaning)")
+      console.result("\(console.styled(explanation.code, .bold)): \(Manual.located(explanation.meaning))", hanging: 2)
       // A list is for finding the right one.
-      if explanations.count == 1, !explanation.cure.isEmpty { console.result("  fix: \(explanation.cure)") }
+      if explanations.count == 1, !explanation.cure.isEmpty {
+        console.result("  fix: \(Manual.located(explanation.cure))")
+      }
     }
   }
 }

@@ -1,6 +1,6 @@
 internal import ArgumentParser
 internal import QuorateConfiguration
-internal import QuorateCore
+internal import QuorateBundle
 
 /// `quorate export`: what a Kubernetes control plane needs of the cluster.
 struct ExportCommand: AsyncParsableCommand {
@@ -30,58 +30,29 @@ struct ExportKubeadmCommand: AsyncParsableCommand {
   var kubernetesVersion: String?
 
   func run() async throws {
-    let console = outputOptions.dataConsole
-    console.begin("export kubeadm")
-    let (spec, loaded) = try configuration.load(console)
-    // This is needed even by people who issue the pair themselves.
-    do { try ClusterRun.checkClientPair(of: spec) } catch {
-      ProblemReport(console: console).report(
-        Finding(.warning, code: error.code, what: error.what, why: error.why, fix: error.fix))
+    let console = outputOptions.begin("export kubeadm", isData: true)
+    let invocation = Invocation(try configuration.load(console), console, connection)
+    let external = try await invocation.call(now: ClusterProblem.nothingDone) {
+      try await $0.externalEtcd(kubeadm: try kubernetesVersion.map(version))
     }
-    let kubeadm = try await version(spec, loaded, console)
-    if let refusal = ExternalEtcd.refusal(of: spec, by: kubeadm) { ProblemReport(console: console).report(refusal) }
-    let external = ExternalEtcd(of: spec, kubeadm: kubeadm)
     guard console.format == .json else {
       console.result(String(external.text.dropLast()))
       return
     }
-    console.result(
-      JSONLine(
-        "external-etcd",
-        [
-          ("apiVersion", .string(external.api.rawValue)), ("endpoints", .strings(external.endpoints)),
-          ("caFile", .string(external.authorityFile)), ("certFile", .string(external.certificateFile)),
-          ("keyFile", .string(external.keyFile)), ("text", .string(external.text)),
-        ]
-      ).text)
+    console.object(
+      "external-etcd",
+      [
+        ("apiVersion", .string(external.api.rawValue)), ("endpoints", .strings(external.endpoints)),
+        ("caFile", .string(external.authorityFile)), ("certFile", .string(external.certificateFile)),
+        ("keyFile", .string(external.keyFile)), ("text", .string(external.text)),
+      ])
   }
 
-  /// The control plane's version: as given, as configured, or as the hosts' kubeadm say.
-  private func version(_ spec: ClusterSpec, _ loaded: LoadedConfiguration, _ console: Console) async throws -> Version {
-    if let kubernetesVersion {
-      guard let version = Version(kubernetesVersion), KubernetesRelease(version) != nil else {
-        ProblemReport(console: console).report(
-          RunFailure(
-            code: "usage.version", what: "--kubernetes-version is \(kubernetesVersion), which is not known",
-            why: "Quorate knows what kubeadm needs for \(KubernetesRelease.knownRangeText)",
-            fix: "give the version that `kubeadm version -o short` prints on the control plane"),
-          now: "nothing was done")
-        throw ExitStatus.usage.code
-      }
-      return version
-    }
-    if let version = spec.kubernetesVersion { return version }
-    let driver = try RunDriver(spec: spec, loaded: loaded, console: console, connection: connection)
-    do {
-      return try await driver.withConnections {
-        let unreachable = await driver.run.connect()
-        driver.tell(unreachable, now: "nothing was changed on any host")
-        guard unreachable.isEmpty else { throw ExitStatus(of: unreachable.map(\.code)).code }
-        let (version, findings) = await driver.run.hostsVersion()
-        driver.tell(findings)
-        guard let version else { throw ExitStatus.failed.code }
-        return version
-      }
-    } catch { throw driver.fail(error, now: "nothing was changed on any host") }
+  private func version(_ text: String) throws -> Version {
+    if let version = Version(text), KubernetesRelease(version) != nil { return version }
+    throw RunFailure(
+      code: "usage.version", what: "--kubernetes-version is \(text), which is not known",
+      why: "Quorate knows what kubeadm needs for \(KubernetesRelease.knownRangeText)",
+      fix: "give the version that `kubeadm version -o short` prints on the control plane")
   }
 }

@@ -1,6 +1,6 @@
 internal import ArgumentParser
 internal import QuorateConfiguration
-internal import QuorateCore
+internal import QuorateBundle
 
 /// `quorate init`: writes a commented configuration.
 struct InitCommand: AsyncParsableCommand {
@@ -50,7 +50,7 @@ struct InitCommand: AsyncParsableCommand {
     let problems = ProblemReport(console: console)
     var starter = StarterConfiguration(hosts: hosts, user: user, name: name, kubernetesVersion: kubernetesVersion)
     starter.inventory = await inventory.read(writing: file)
-    let outcome = starter.make(checkedBy: ConfigurationOptions.loader)
+    let outcome = starter.make(checkedBy: PluginOptions([]).finder().configurationLoader)
     problems.report(outcome.findings)
     guard let text = outcome.text, !outcome.findings.contains(where: { $0.severity == .error }) else {
       throw ExitStatus.usage.code
@@ -71,14 +71,13 @@ struct InitCommand: AsyncParsableCommand {
       throw ExitStatus.failed.code
     }
     guard console.format == .text else {
-      console.result(
-        JSONLine(
-          "summary", [("outcome", .string("done")), ("file", .string(file)), ("hosts", .integer(outcome.hostCount))]
-        ).text)
+      console.object(
+        "summary", [("outcome", .string("done")), ("file", .string(file)), ("hosts", .integer(outcome.hostCount))]
+      )
       return
     }
     let count = outcome.hostCount == 1 ? "1 host" : "\(outcome.hostCount) hosts"
-    let named = PluginShelf.arguments(file: file, folders: [])
-    console.progress("Wrote \(file) with \(count). Next: quorate validate\(named), then quorate plan\(named).")
+    let named = PluginFinder.arguments(file: file, folders: [])
+    console.progress("Wrote \(file) with \(count). Next: quorate apply\(named) --install")
   }
 }

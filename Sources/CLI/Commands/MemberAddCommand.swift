@@ -1,9 +1,9 @@
 internal import ArgumentParser
 internal import QuorateConfiguration
-internal import QuorateCore
+internal import QuorateBundle
 
 /// `quorate member add NAME=ADDRESS …`.
-struct MemberAddCommand: AsyncParsableCommand {
+struct MemberAddCommand: ChangingCommand {
   static let configuration = CommandConfiguration(
     commandName: "add", abstract: "Adds members: each starts as a learner, and gets its vote once it has caught up.",
     discussion: """
@@ -12,7 +12,7 @@ struct MemberAddCommand: AsyncParsableCommand {
       """)
 
   @Argument(help: "A member's name and its IP address, NAME=ADDRESS.")
-  var members: [NamedAddress]
+  var members: [NewMember]
 
   @Option(
     name: .long, help: "Further keys for the host's entry in the configuration, as YAML: 'ssh: {user: core}'.")
@@ -25,15 +25,8 @@ struct MemberAddCommand: AsyncParsableCommand {
   @OptionGroup var installation: InstallationOptions
 
   func run() async throws {
-    let console = outputOptions.console
-    console.begin("member add")
-    let (spec, loaded) = try configuration.load(console)
-    let new = try members.filter { try !$0.isAmong(spec.hosts, console) }
-    var edit = try MemberEdit(
-      new.map { .add(name: $0.name, entry: $0.text(with: entry)) }, of: configuration, loaded, console)
-    edit.spec.installation = installation.source(besides: spec.installation)
-    try await PlanApplication.carryOut(
-      "member add", .addMember(members.map(\.name)), edit: edit, console: console, connection: connection,
-      execution: execution, next: "quorate status\(configuration.arguments)")
+    try await prepare("member add", installing: installation).change(execution, next: "quorate status") {
+      try await $0.addMembers(members.map { $0.with(entry) })
+    }
   }
 }

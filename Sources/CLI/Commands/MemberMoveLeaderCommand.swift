@@ -1,8 +1,8 @@
 internal import ArgumentParser
-internal import QuorateCore
+internal import QuorateBundle
 
 /// `quorate member move-leader [NAME]`.
-struct MemberMoveLeaderCommand: AsyncParsableCommand {
+struct MemberMoveLeaderCommand: ChangingCommand {
   static let configuration = CommandConfiguration(
     commandName: "move-leader", abstract: "Makes another member the leader.",
     discussion: """
@@ -17,12 +17,5 @@ struct MemberMoveLeaderCommand: AsyncParsableCommand {
   @OptionGroup var outputOptions: OutputOptions
   @OptionGroup var execution: ExecutionOptions
 
-  func run() async throws {
-    let console = outputOptions.console
-    console.begin("member move-leader")
-    let (spec, loaded) = try configuration.load(console)
-    try await PlanApplication.carryOut(
-      "member move-leader", .moveLeader(to: name), spec: spec, loaded: loaded, console: console,
-      connection: connection, execution: execution, next: "quorate status\(configuration.arguments)")
-  }
+  func run() async throws { try await perform("member move-leader", .moveLeader(to: name)) }
 }

@@ -1,8 +1,8 @@
 internal import ArgumentParser
-internal import QuorateCore
+internal import QuorateBundle
 
 /// `quorate member pause NAME`.
-struct MemberPauseCommand: AsyncParsableCommand {
+struct MemberPauseCommand: ChangingCommand {
   static let configuration = CommandConfiguration(
     commandName: "pause", abstract: "Stops a member for work on its host; its data and its place in the cluster stay.",
     discussion: """
@@ -19,18 +19,12 @@ struct MemberPauseCommand: AsyncParsableCommand {
   @OptionGroup var execution: ExecutionOptions
 
   func run() async throws {
-    let console = outputOptions.console
-    console.begin("member pause")
-    let (spec, loaded) = try configuration.load(console)
-    try spec.expectHost(name, console)
-    try await PlanApplication.carryOut(
-      "member pause", .pauseMember(name), spec: spec, loaded: loaded, console: console, connection: connection,
-      execution: execution, next: "quorate member resume\(configuration.arguments) \(name)")
+    try await perform("member pause", .pauseMember(name), next: "quorate member resume \(name)")
   }
 }
 
 /// `quorate member resume NAME`.
-struct MemberResumeCommand: AsyncParsableCommand {
+struct MemberResumeCommand: ChangingCommand {
   static let configuration = CommandConfiguration(
     commandName: "resume", abstract: "Starts a paused member again.",
     discussion: """
@@ -46,13 +40,5 @@ struct MemberResumeCommand: AsyncParsableCommand {
   @OptionGroup var outputOptions: OutputOptions
   @OptionGroup var execution: ExecutionOptions
 
-  func run() async throws {
-    let console = outputOptions.console
-    console.begin("member resume")
-    let (spec, loaded) = try configuration.load(console)
-    try spec.expectHost(name, console)
-    try await PlanApplication.carryOut(
-      "member resume", .resumeMember(name), spec: spec, loaded: loaded, console: console, connection: connection,
-      execution: execution, next: "quorate status\(configuration.arguments)")
-  }
+  func run() async throws { try await perform("member resume", .resumeMember(name)) }
 }

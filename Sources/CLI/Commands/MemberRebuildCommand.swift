@@ -1,8 +1,8 @@
 internal import ArgumentParser
-internal import QuorateCore
+internal import QuorateBundle
 
 /// `quorate member rebuild NAME`.
-struct MemberRebuildCommand: AsyncParsableCommand {
+struct MemberRebuildCommand: ChangingCommand {
   static let configuration = CommandConfiguration(
     commandName: "rebuild", abstract: "Rebuilds a damaged member from the data of the others.",
     discussion: """
@@ -23,13 +23,6 @@ struct MemberRebuildCommand: AsyncParsableCommand {
   @OptionGroup var execution: ExecutionOptions
 
   func run() async throws {
-    let console = outputOptions.console
-    console.begin("member rebuild")
-    let (spec, loaded) = try configuration.load(console)
-    try spec.expectHost(name, console)
-    try await PlanApplication.carryOut(
-      "member rebuild", .rebuildMember(RebuildRequest(host: name, evenIfHealthy: evenIfHealthy)), spec: spec,
-      loaded: loaded, console: console, connection: connection, execution: execution,
-      next: "quorate status\(configuration.arguments)")
+    try await perform("member rebuild", .rebuildMember(RebuildRequest(host: name, evenIfHealthy: evenIfHealthy)))
   }
 }

@@ -1,9 +1,9 @@
 internal import ArgumentParser
 internal import QuorateConfiguration
-internal import QuorateCore
+internal import QuorateBundle
 
 /// `quorate member remove NAME …`.
-struct MemberRemoveCommand: AsyncParsableCommand {
+struct MemberRemoveCommand: ChangingCommand {
   static let configuration = CommandConfiguration(
     commandName: "remove", abstract: "Removes members from the cluster; their data stays on their hosts.",
     discussion: """
@@ -20,14 +20,6 @@ struct MemberRemoveCommand: AsyncParsableCommand {
   @OptionGroup var execution: ExecutionOptions
 
   func run() async throws {
-    let console = outputOptions.console
-    console.begin("member remove")
-    let (spec, loaded) = try configuration.load(console)
-    // One that the configuration does not have may still be a member.
-    let known = names.filter { name in spec.hosts.contains { $0.name == name } }
-    let edit = try MemberEdit(known.map { .remove(name: $0) }, of: configuration, loaded, console)
-    try await PlanApplication.carryOut(
-      "member remove", .removeMember(names), edit: edit, console: console, connection: connection,
-      execution: execution, next: "quorate status\(configuration.arguments)")
+    try await prepare("member remove").change(execution, next: "quorate status") { try await $0.removeMembers(names) }
   }
 }

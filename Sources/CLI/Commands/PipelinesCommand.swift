@@ -1,6 +1,6 @@
 internal import ArgumentParser
 internal import QuorateConfiguration
-internal import QuorateCore
+internal import QuorateBundle
 
 /// `quorate pipelines`: what `run` can be told to carry out.
 struct PipelinesCommand: AsyncParsableCommand {
@@ -15,9 +15,8 @@ struct PipelinesCommand: AsyncParsableCommand {
   @OptionGroup var outputOptions: OutputOptions
 
   func run() async throws {
-    let console = outputOptions.console
-    console.begin("pipelines")
-    let loaded = configuration.read()
+    let console = outputOptions.begin("pipelines")
+    let loaded = configuration.plugins.finder(of: configuration.file).read(configuration.reference)
     // Without a configuration the built-in ones are all there is.
     let isThere = OperatorFiles().exists(configuration.file)
     if isThere || configuration.file != ConfigurationFile.defaultName {
@@ -27,15 +26,13 @@ struct PipelinesCommand: AsyncParsableCommand {
     if console.format == .text { console.result("pipelines:") }
     for pipeline in pipelines {
       guard console.format == .text else {
-        console.result(
-          JSONLine(
-            "pipeline",
-            [
-              ("name", .string(pipeline.name)), ("goal", .string(pipeline.goal.rawValue)),
-              ("builtIn", .boolean(pipeline.isBuiltIn)),
-              ("parts", .strings(pipeline.parts.map(\.name))),
-            ]
-          ).text)
+        console.object(
+          "pipeline",
+          [
+            ("name", .string(pipeline.name)), ("goal", .string(pipeline.goal.rawValue)),
+            ("builtIn", .boolean(pipeline.isBuiltIn)),
+            ("parts", .strings(pipeline.parts.map(\.name))),
+          ])
         continue
       }
       for line in PipelineText(pipeline).lines() { console.result("  " + line) }

@@ -1,5 +1,5 @@
 internal import ArgumentParser
-internal import QuorateCore
+internal import QuorateBundle
 internal import QuoratePluginDirectory
 internal import QuoratePluginHost
 
@@ -17,8 +17,7 @@ struct PluginsDoctorCommand: AsyncParsableCommand {
   @OptionGroup var outputOptions: OutputOptions
 
   func run() async throws {
-    let console = outputOptions.console
-    console.begin("plugins doctor")
+    let console = outputOptions.begin("plugins doctor")
     let problems = ProblemReport(console: console)
     let lookup = try lookup.look(console)
     var errors = 0
@@ -36,14 +35,12 @@ struct PluginsDoctorCommand: AsyncParsableCommand {
         default: "not there"
         }
       if console.format == .json {
-        console.result(
-          JSONLine(
-            "folder",
-            [
-              ("path", .string(folder.place.path)), ("origin", .string(folder.place.origin.rawValue)),
-              ("exists", .boolean(folder.exists)), ("manifests", .integer(folder.count)),
-            ]
-          ).text)
+        console.object(
+          "folder",
+          [
+            ("path", .string(folder.place.path)), ("origin", .string(folder.place.origin.rawValue)),
+            ("exists", .boolean(folder.exists)), ("manifests", .integer(folder.count)),
+          ])
       } else {
         console.result("folder  \(folder.place.path) (\(folder.place.origin.phrase)): \(state)")
       }
@@ -76,7 +73,7 @@ struct PluginsDoctorCommand: AsyncParsableCommand {
       }
     }
     if console.format == .json {
-      console.result(JSONLine("summary", [("errors", .integer(errors))]).text)
+      console.object("summary", [("errors", .integer(errors))])
     } else {
       console.result(
         errors == 0 ? "Nothing is wrong." : errors == 1 ? "1 thing is wrong." : "\(errors) things are wrong.")
@@ -87,14 +84,12 @@ struct PluginsDoctorCommand: AsyncParsableCommand {
   /// - Parameter hasError: Whether an error says it too, which is enough for a reader.
   private func say(_ plugin: FoundPlugin, _ state: String, _ console: Console, hasError: Bool = false) {
     if console.format == .json {
-      console.result(
-        JSONLine(
-          "plugin",
-          [
-            ("id", .string(plugin.name)), ("version", .optional(plugin.manifest?.version)),
-            ("manifest", .string(plugin.path)), ("state", .string(state)),
-          ]
-        ).text)
+      console.object(
+        "plugin",
+        [
+          ("id", .string(plugin.name)), ("version", .optional(plugin.manifest?.version)),
+          ("manifest", .string(plugin.path)), ("state", .string(state)),
+        ])
     } else if !hasError {
       console.result("plugin  \(plugin.name) \(plugin.manifest?.version ?? "") (\(plugin.path)): \(state)")
     }

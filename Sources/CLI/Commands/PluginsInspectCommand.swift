@@ -1,7 +1,6 @@
 internal import ArgumentParser
 internal import QuorateBundle
 internal import QuorateConfiguration
-internal import QuorateCore
 internal import QuoratePluginDirectory
 internal import QuoratePluginHost
 
@@ -23,8 +22,7 @@ struct PluginsInspectCommand: AsyncParsableCommand {
   @OptionGroup var outputOptions: OutputOptions
 
   func run() async throws {
-    let console = outputOptions.console
-    console.begin("plugins inspect")
+    let console = outputOptions.begin("plugins inspect")
     let lookup = try lookup.look(console)
     let found = try lookup.find(name, console)
     // One from outside takes their place only as what it is itself.
@@ -33,7 +31,7 @@ struct PluginsInspectCommand: AsyncParsableCommand {
       print(PluginDescription(bundled: plugin), console)
     }
     guard let found else { return }
-    if again, PluginShelf.quarantine.remove(found.realPath) {
+    if again, PluginFinder.quarantine.remove(found.realPath) {
       console.progress("\(name) is tried again.")
     }
     // As it is now, whatever was known of it.

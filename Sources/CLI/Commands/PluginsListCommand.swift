@@ -1,6 +1,5 @@
 internal import ArgumentParser
 internal import QuorateBundle
-internal import QuorateCore
 internal import QuoratePluginDirectory
 
 /// `quorate plugins list`: what there is to choose from. Nothing of a plugin is run.
@@ -18,8 +17,7 @@ struct PluginsListCommand: AsyncParsableCommand {
   @OptionGroup var outputOptions: OutputOptions
 
   func run() async throws {
-    let console = outputOptions.console
-    console.begin("plugins list")
+    let console = outputOptions.begin("plugins list")
     let lookup = try lookup.look(console)
     var entries = PluginEntry.all(lookup.catalog, arguments: lookup.arguments)
     let order = PluginKind.allCases
@@ -27,7 +25,10 @@ struct PluginsListCommand: AsyncParsableCommand {
       let places = [left, right].map { $0.element.kind.flatMap(order.firstIndex(of:)) ?? order.count }
       return (places[0], left.offset) < (places[1], right.offset)
     }.map(\.element)
-    for entry in entries { console.result(console.format == .json ? entry.json.text : entry.text) }
+    for entry in entries {
+      console.result(
+        console.format == .json ? entry.json.text : entry.text(isNarrow: console.width.map { $0 < 150 } == true))
+    }
     for finding in lookup.catalog.folders.flatMap(\.findings) { ProblemReport(console: console).report(finding) }
   }
 }

@@ -1,6 +1,6 @@
 internal import ArgumentParser
 internal import QuorateConfiguration
-internal import QuorateCore
+internal import QuorateBundle
 internal import QuoratePluginDirectory
 internal import QuoratePluginHost
 
@@ -20,8 +20,7 @@ struct PluginsLockCommand: AsyncParsableCommand {
   @OptionGroup var outputOptions: OutputOptions
 
   func run() async throws {
-    let console = outputOptions.console
-    console.begin("plugins lock")
+    let console = outputOptions.begin("plugins lock")
     let problems = ProblemReport(console: console)
     let lookup = try lookup.look(console)
     var used: [String] = []
@@ -97,15 +96,13 @@ struct PluginsLockCommand: AsyncParsableCommand {
         }
       let entry = lock.plugins[name] ?? earlier.plugins[name]
       if console.format == .json {
-        console.result(
-          JSONLine(
-            "lock",
-            [
-              ("id", .string(name)), ("version", .optional(entry?.version)), ("state", .string(state)),
-              ("manifest", .optional(lock.plugins[name]?.manifest)),
-              ("file", .optional(lock.plugins[name]?.files[PluginLock.machine])),
-            ]
-          ).text)
+        console.object(
+          "lock",
+          [
+            ("id", .string(name)), ("version", .optional(entry?.version)), ("state", .string(state)),
+            ("manifest", .optional(lock.plugins[name]?.manifest)),
+            ("file", .optional(lock.plugins[name]?.files[PluginLock.machine])),
+          ])
       } else {
         console.result("\(state.padded(to: 9)) \(name) \(entry?.version ?? "")")
       }

@@ -1,6 +1,6 @@
 public import ArgumentParser
 internal import Glibc
-internal import QuorateCore
+internal import QuorateBundle
 internal import QuoratePluginDirectory
 public import QuoratePluginTemplates
 
@@ -31,8 +31,7 @@ struct PluginsNewCommand: AsyncParsableCommand {
   @OptionGroup var outputOptions: OutputOptions
 
   func run() async throws {
-    let console = outputOptions.console
-    console.begin("plugins new")
+    let console = outputOptions.begin("plugins new")
     let problems = ProblemReport(console: console)
     guard PluginName.isName(name) else {
       problems.report(
@@ -43,7 +42,7 @@ struct PluginsNewCommand: AsyncParsableCommand {
     }
     var kitFolder = ""
     if language == .swift {
-      guard let found = kit.map(ConfigurationOptions.absolute) ?? Self.installedKit,
+      guard let found = kit.map(ThisMachine.absolute) ?? Self.installedKit,
         access(found + "/Package.swift", F_OK) == 0
       else {
         problems.report(
@@ -69,14 +68,13 @@ struct PluginsNewCommand: AsyncParsableCommand {
           fix: "use --language \(languages); for any other language, plugin-protocol.md describes the messages"))
       throw ExitStatus.usage.code
     }
-    let folder = ConfigurationOptions.absolute(name)
+    let folder = ThisMachine.absolute(name)
     do throws(RunFailure) { try Self.write(template, to: folder) } catch {
       problems.report(error, now: "nothing was created")
       throw ExitStatus.failed.code
     }
     if console.format == .json {
-      console.result(
-        JSONLine("created", [("folder", .string(name)), ("files", .strings(template.files.map(\.path)))]).text)
+      console.object("created", [("folder", .string(name)), ("files", .strings(template.files.map(\.path)))])
     } else {
       console.result("\(name) is ready. Next:")
       for line in template.next { console.result("  \(line)") }
@@ -91,7 +89,7 @@ struct PluginsNewCommand: AsyncParsableCommand {
 
   /// The package that came with this program: installed next to it, or the sources that it was built from.
   private static var installedKit: String? {
-    guard let program = Environment.program else { return nil }
+    guard let program = ThisMachine.program else { return nil }
     let parts = program.split(separator: "/").dropLast()
     if parts.last == "bin" {
       let installed = "/" + (parts.dropLast() + ["share", "quorate", "pluginkit"]).joined(separator: "/")

@@ -1,7 +1,6 @@
 public import ArgumentParser
 internal import QuorateBundle
 internal import QuorateConfiguration
-internal import QuorateCore
 internal import QuoratePKI
 internal import QuoratePluginDirectory
 internal import QuoratePluginHost
@@ -62,12 +61,11 @@ struct PluginsTestCommand: AsyncParsableCommand {
   }
 
   func run() async throws {
-    let console = outputOptions.console
-    console.begin("plugins test")
+    let console = outputOptions.begin("plugins test")
     let problems = ProblemReport(console: console)
     let subject: TrialSubject
     do throws(RunFailure) {
-      subject = try await TrialSubject.find(ConfigurationOptions.absolute(path), only: kind?.inManifest)
+      subject = try await TrialSubject.find(ThisMachine.absolute(path), only: kind?.inManifest)
     } catch {
       problems.report(error, now: "")
       throw ExitStatus.failed.code
@@ -77,7 +75,7 @@ struct PluginsTestCommand: AsyncParsableCommand {
     for kind in subject.kinds {
       if console.format == .text { console.result("\(subject.name) as \(kind.rawValue)") }
       let given = try given(to: subject, as: kind, console)
-      let now = Instant(secondsSinceEpoch: Int64(Environment.now()))
+      let now = ThisMachine.moment()
       var trial = PluginTrial(
         name: subject.name, kind: kind, settings: subject.settings.delivered(given.settings, from: given.baseFolder),
         baseFolder: given.baseFolder,
@@ -103,7 +101,7 @@ struct PluginsTestCommand: AsyncParsableCommand {
   /// What a configuration gives to the plugin.
   private struct Given {
     var settings = SettingsValue.object([:])
-    var baseFolder = ConfigurationOptions.workingFolder
+    var baseFolder = ThisMachine.workingFolder
     /// The certificate of the CA whose key the issuer keeps; nil: the issuer names it.
     var authority: AuthorityMaterial?
     /// The organization in clients' certificates; nil: none.
@@ -115,8 +113,8 @@ struct PluginsTestCommand: AsyncParsableCommand {
   /// What the configuration that is named says; nothing without one.
   private func given(to subject: TrialSubject, as kind: PluginKind, _ console: Console) throws -> Given {
     guard let file else { return Given() }
-    let shelf = PluginShelf(folders: subject.folder.map { [$0] } ?? [])
-    let loaded = shelf.configurationLoader.load(path: file)
+    let finder = PluginOptions(subject.folder.map { [$0] } ?? []).finder()
+    let loaded = finder.configurationLoader.load(path: file)
     let problems = ProblemReport(console: console)
     let errors = loaded.findings.filter { $0.severity == .error }
     for var finding in errors {
@@ -192,8 +190,7 @@ struct PluginsTestCommand: AsyncParsableCommand {
   private static func conclude(isFine: Bool, untried: [TrialCheck], _ console: Console) {
     if console.format == .json {
       let outcome = isFine ? untried.isEmpty ? "passed" : "incomplete" : "failed"
-      console.result(
-        JSONLine("summary", [("outcome", .string(outcome)), ("notTried", .strings(untried.map(\.title)))]).text)
+      console.object("summary", [("outcome", .string(outcome)), ("notTried", .strings(untried.map(\.title)))])
       return
     }
     guard let first = untried.first else {
@@ -207,14 +204,12 @@ struct PluginsTestCommand: AsyncParsableCommand {
 
   private static func tell(_ check: TrialCheck, _ kind: PluginKind, _ console: Console) {
     if console.format == .json {
-      console.result(
-        JSONLine(
-          "check",
-          [
-            ("kind", .string(kind.rawValue)), ("title", .string(check.title)),
-            ("outcome", .string(check.outcome.rawValue)), ("notes", .strings(check.notes)), ("fix", .string(check.fix)),
-          ]
-        ).text)
+      console.object(
+        "check",
+        [
+          ("kind", .string(kind.rawValue)), ("title", .string(check.title)),
+          ("outcome", .string(check.outcome.rawValue)), ("notes", .strings(check.notes)), ("fix", .string(check.fix)),
+        ])
       return
     }
     let (word, style): (String, Console.Style) =

@@ -1,5 +1,5 @@
 internal import ArgumentParser
-internal import QuorateCore
+internal import QuorateBundle
 internal import QuoratePluginDirectory
 internal import QuoratePluginHost
 
@@ -12,8 +12,7 @@ struct PluginsVerifyCommand: AsyncParsableCommand {
   @OptionGroup var outputOptions: OutputOptions
 
   func run() async throws {
-    let console = outputOptions.console
-    console.begin("plugins verify")
+    let console = outputOptions.begin("plugins verify")
     let problems = ProblemReport(console: console)
     let lookup = try lookup.look(console)
     guard let read = lookup.readLock else {
@@ -33,15 +32,13 @@ struct PluginsVerifyCommand: AsyncParsableCommand {
       let fault = await fault(of: name, lookup)
       if fault != nil { wrong += 1 }
       if console.format == .json {
-        console.result(
-          JSONLine(
-            "plugin",
-            [
-              ("id", .string(name)), ("version", .optional(lock.plugins[name]?.version)),
-              ("matches", .boolean(fault == nil)), ("why", .optional(fault?.description)),
-              ("fix", .optional(fault?.fix)),
-            ]
-          ).text)
+        console.object(
+          "plugin",
+          [
+            ("id", .string(name)), ("version", .optional(lock.plugins[name]?.version)),
+            ("matches", .boolean(fault == nil)), ("why", .optional(fault?.description)),
+            ("fix", .optional(fault?.fix)),
+          ])
       } else if fault == nil {
         console.result("ok        \(name) \(lock.plugins[name]?.version ?? "")")
       }

@@ -1,10 +1,10 @@
 internal import QuorateBackups
 internal import ArgumentParser
 internal import QuorateConfiguration
-internal import QuorateCore
+internal import QuorateBundle
 
 /// `quorate restore`: the whole cluster from one snapshot.
-struct RestoreCommand: AsyncParsableCommand {
+struct RestoreCommand: ChangingCommand {
   static let configuration = CommandConfiguration(
     commandName: "restore", abstract: "Restores the whole cluster, or single objects, from one snapshot.",
     discussion: """
@@ -52,7 +52,7 @@ struct RestoreCommand: AsyncParsableCommand {
   var bumpRevision: Int64?
 
   @Option(
-    name: .long, defaultAsFlag: SurvivorRescue.most, parsing: .next,
+    name: .long, defaultAsFlag: RestoreCommand.mostData, parsing: .next,
     help:
       "If no quorum is left: restore what this one member has, from a copy of its data. It is kept as a snapshot too."
   )
@@ -84,6 +84,9 @@ struct RestoreCommand: AsyncParsableCommand {
 
   @Option(name: .long, help: "What the keys of objects begin with: kube-apiserver's --etcd-prefix, else /registry.")
   var prefix: String?
+
+  /// What `--from-member` means if it names no member.
+  private static let mostData = "the one that has the most"
 
   /// The single objects that are put back; nil: the whole cluster is restored.
   private var selection: ObjectSelection? {
@@ -121,95 +124,39 @@ struct RestoreCommand: AsyncParsableCommand {
   }
 
   func run() async throws {
-    let console = outputOptions.console
-    console.begin("restore")
-    let (configured, loaded) = try configuration.load(console)
-    var spec = configured
-    spec.installation = installation.source(besides: configured.installation)
-    if let cluster, cluster != spec.name {
-      ProblemReport(console: console).report(
-        RunFailure(
+    let invocation = try prepare("restore", installing: installation)
+    let spec = invocation.cluster.spec
+    let confirmation = Confirmation(
+      invocation.console, cluster: spec.name, yes: execution.yes, asksForName: selection == nil, hasName: cluster != nil
+    )
+    try await invocation.change(execution, confirmation: confirmation, next: next(spec)) { managed in
+      if let cluster, cluster != spec.name {
+        throw RunFailure(
           code: "usage.cluster", what: "--cluster is \(cluster), but the configuration is for \(spec.name)",
-          why: "only its own name confirms that a cluster is restored", fix: "check which configuration is meant"),
-        now: "nothing was changed on any host")
-      throw ExitStatus.usage.code
-    }
-    if let selection, let named = self.file {
-      return try await putBack(selection, from: named, spec, loaded, console)
-    }
-    let secrets = connection.secrets
-    var request = PlanRequest.undoRestore
-    var source: SnapshotSource?
-    var (file, confirmed) = (file, cluster)
-    var continuation: String?
-    var execution = execution
-    if let fromMember {
-      let survivor = SurvivorRescue(
-        wanted: fromMember, spec: spec, loaded: loaded, console: console, connection: connection, secrets: secrets,
-        confirmed: cluster)
-      let rescued = try await survivor.snapshot()
-      (file, confirmed) = (rescued, spec.name)
-      // The other members' data is kept on their hosts.
-      execution.noBackup = true
-      console.progress("No further snapshot is taken: this one is kept at \(rescued)")
-      // That member may have nothing more to take a snapshot of.
-      continuation =
-        "quorate restore \(ShellWord.quoted(rescued))" + (bumpRevision.map { " --bump-revision \($0)" } ?? "")
-    }
-    if let named = file {
-      do throws(RunFailure) {
-        let snapshot = try await checked(named, spec, loaded, console)
-        (request, source) = (snapshot.request(bumpRevision: bumpRevision), snapshot.input.source)
-      } catch {
-        ProblemReport(console: console).report(error, now: "this run changed nothing on any host")
-        throw ExitStatus(of: [error.code]).code
+          why: "only its own name confirms that a cluster is restored", fix: "check which configuration is meant")
       }
+      if let fromMember {
+        return try await managed.restore(
+          fromMember: fromMember == Self.mostData ? nil : fromMember, bumpRevision: bumpRevision)
+      }
+      guard let file else { return try await managed.perform(.undoRestore) }
+      let snapshot = SnapshotReference(file, store: storing.store, through: try CommandWords.through(through))
+      guard selection != nil else {
+        return try await managed.restore(
+          from: snapshot, bumpRevision: bumpRevision, allowingOtherCluster: allowOtherCluster,
+          ignoringRecord: ignoreRecord)
+      }
+      return try await managed.restoreObjects(
+        only, namespaces: namespace.separatedAtCommas, prefix: prefix ?? "/registry", from: snapshot,
+        allowingOtherCluster: allowOtherCluster, ignoringRecord: ignoreRecord)
     }
-    try await PlanApplication.carryOut(
-      "restore", request, spec: spec, loaded: loaded, console: console, connection: connection, secrets: secrets,
-      execution: execution, snapshot: source, confirmed: confirmed, continuation: continuation,
-      next: next(spec))
-  }
-
-  /// Puts single objects back into the running cluster.
-  private func putBack(
-    _ selection: ObjectSelection, from file: String, _ spec: ClusterSpec, _ loaded: LoadedConfiguration,
-    _ console: Console
-  ) async throws {
-    let request: PlanRequest
-    let objects: SelectedObjects
-    do throws(RunFailure) {
-      let snapshot = try await checked(file, spec, loaded, console)
-      objects = try await snapshot.select(selection)
-      request = .restoreObjects(objects, selection, from: snapshot.origin)
-    } catch {
-      ProblemReport(console: console).report(error, now: "nothing was changed on any host")
-      throw ExitStatus(of: [error.code]).code
-    }
-    try await PlanApplication.carryOut(
-      "restore", request, spec: spec, loaded: loaded, console: console, connection: connection, execution: execution,
-      objects: objects, next: "look at the objects with kubectl")
-  }
-
-  /// The snapshot on this machine, once it is found whole.
-  private func checked(
-    _ name: String, _ spec: ClusterSpec, _ loaded: LoadedConfiguration, _ console: Console
-  ) async throws(RunFailure) -> SnapshotToRestore {
-    let snapshot = try await SnapshotToRestore(
-      try SnapshotInput.find(name, in: storing.store, through: through) { (spec: spec, loaded: loaded) }, into: spec,
-      allowing: .init(otherCluster: allowOtherCluster, ignoringRecord: ignoreRecord),
-      folder: { () throws(RunFailure) in try SnapshotPlace.ownFolder(of: spec.name) }, report: console.backupReport)
-    let contents = snapshot.checked.contents
-    console.backupReport(
-      .step("Snapshot \(snapshot.input.path): revision \(contents.revision), hash \(contents.hashText), complete"))
-    return snapshot
   }
 
   /// What is left to do: Kubernetes keeps what it read from the cluster before (kubernetes/kubernetes#107457).
   private func next(_ spec: ClusterSpec) -> String {
-    let status = "quorate status\(configuration.arguments)"
-    guard spec.apiserverClient != .none else { return status }
+    guard selection == nil else { return "look at the objects with kubectl" }
+    guard spec.apiserverClient != .none else { return "quorate status" }
     let parts = (spec.controlPlane.isEmpty ? "the control plane, then " : "") + "kubelets and kube-proxy"
-    return "restart \(parts), if Kubernetes uses this cluster; then \(status)"
+    return "restart \(parts), if Kubernetes uses this cluster; then quorate status"
   }
 }

@@ -1,8 +1,8 @@
 internal import ArgumentParser
-internal import QuorateCore
+internal import QuorateBundle
 
 /// `quorate run NAME`: a pipeline.
-struct RunCommand: AsyncParsableCommand {
+struct RunCommand: ChangingCommand {
   static let configuration = CommandConfiguration(
     commandName: "run", abstract: "Carries out a pipeline: chosen stages, with commands of your own in between.",
     discussion: """
@@ -21,12 +21,8 @@ struct RunCommand: AsyncParsableCommand {
   @OptionGroup var execution: ExecutionOptions
 
   func run() async throws {
-    let console = outputOptions.console
-    console.begin("run")
-    let (spec, loaded) = try configuration.load(console)
-    let selection = try stages.selection(of: name, spec, loaded, console)
-    try await PlanApplication.carryOut(
-      "run \(name)", selection: selection, spec: spec, loaded: loaded, console: console, connection: connection,
-      execution: execution, next: "quorate status\(configuration.arguments)")
+    try await prepare("run", journaled: "run \(name)").change(execution, next: "quorate status") {
+      try await $0.apply(try stages.selection(of: name, in: $0))
+    }
   }
 }

@@ -1,7 +1,7 @@
 internal import ArgumentParser
 internal import FoundationEssentials
 internal import Glibc
-internal import QuorateCore
+internal import QuorateBundle
 
 /// `quorate runs`: the journals of earlier runs.
 struct RunsCommand: AsyncParsableCommand {
@@ -28,8 +28,7 @@ struct RunsCommand: AsyncParsableCommand {
   }
 
   func run() async throws {
-    let console = outputOptions.console
-    console.begin("runs")
+    let console = outputOptions.begin("runs")
     guard let folder = Journal.folder, let files = OperatorFiles().names(in: folder) else {
       console.progress("There are no runs yet.")
       return
@@ -48,15 +47,13 @@ struct RunsCommand: AsyncParsableCommand {
       let last = lines.last.flatMap { try? JSONDecoder().decode(Head.self, from: Data($0)) }
       let status = last?.type == "exit" ? last?.status : nil
       if console.format == .json {
-        console.result(
-          JSONLine(
-            "run",
-            [
-              ("startedAt", .optional(head.startedAt)), ("command", .optional(head.command)),
-              ("cluster", .optional(head.cluster)), ("by", .optional(head.by)),
-              ("status", status.map { .integer($0) } ?? .null), ("journal", .string(folder + "/" + name)),
-            ]
-          ).text)
+        console.object(
+          "run",
+          [
+            ("startedAt", .optional(head.startedAt)), ("command", .optional(head.command)),
+            ("cluster", .optional(head.cluster)), ("by", .optional(head.by)),
+            ("status", status.map { .integer($0) } ?? .null), ("journal", .string(folder + "/" + name)),
+          ])
       } else {
         let how = status.map { $0 == 0 ? "done" : "status \($0)" } ?? "did not end"
         rows.append([
@@ -64,11 +61,9 @@ struct RunsCommand: AsyncParsableCommand {
         ])
       }
     }
-    let widths = (0..<4).map { column in rows.map { $0[column].count }.max() ?? 0 }
-    for row in rows {
-      let cells = zip(row, widths).map { cell, width in cell.padded(to: width) }
-      console.result((cells + [row[4]]).joined(separator: "  "))
-    }
+    // A path is too long for a terminal's last column.
+    let isNarrow = console.width.map { $0 < 150 } == true
+    Table(rows: rows.map { $0.dropLast() + [(isNarrow ? "\n  " : "") + $0[4]] }).show(console, indent: "")
     if names.isEmpty { console.progress("There are no runs yet.") }
   }
 }

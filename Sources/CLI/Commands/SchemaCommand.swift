@@ -1,7 +1,6 @@
 internal import ArgumentParser
 internal import QuorateBundle
 internal import QuorateConfiguration
-internal import QuorateCore
 internal import QuoratePluginDirectory
 
 /// `quorate schema`: the configuration's JSON Schema.
@@ -14,7 +13,7 @@ struct SchemaCommand: AsyncParsableCommand {
   func run() async throws {
     let console = Console(format: .text, resultsAreData: true)
     let found = try lookup.look(console)
-    let plugins = found.shelf.outside(configured: found.configured).with(BundledPlugins.all).map(\.descriptor)
+    let plugins = found.finder.outside(configured: found.configured).with(BundledPlugins.all).map(\.descriptor)
     console.result(ConfigurationSchema(plugins: plugins).jsonSchema)
   }
 }

@@ -1,7 +1,7 @@
 internal import QuorateBackups
 internal import ArgumentParser
 internal import QuorateConfiguration
-internal import QuorateCore
+internal import QuorateBundle
 
 /// `quorate snapshot diff`: what came, went and changed between two snapshots, or since one.
 struct SnapshotDiffCommand: AsyncParsableCommand {
@@ -45,51 +45,22 @@ struct SnapshotDiffCommand: AsyncParsableCommand {
   var detailedExitCode = false
 
   func run() async throws {
-    let console = outputOptions.console
-    console.begin("snapshot diff")
-    let keys = ObjectKeys(prefix: prefix)
-    let filter = ObjectFilter(namespaces: namespace.separatedAtCommas, kinds: kind.separatedAtCommas)
-    var differs = false
-    let cluster = after == nil ? try configuration.load(console) : nil
-    let named = try cluster ?? configuration.loadIfNamed(console)
+    let console = outputOptions.begin("snapshot diff")
+    let isStored = [before, after ?? ""].contains { SnapshotReference.parts(of: $0) != nil }
+    let cluster =
+      try after == nil ? configuration.load(console) : configuration.loadIfAny(console, readsDefault: isStored)
     let title = after ?? "the cluster"
-    var copies = TemporarySnapshots()
-    do {
-      let words = try CommandWords.through(through)
-      let isStored = [before, after ?? ""].contains { SnapshotPlace.parts(of: $0) != nil }
-      let known = named ?? (isStored ? configuration.readDefault() : nil)
-      let earlier = try await copies.path(of: before, configuration: known)
-      let later: String
-      if let (spec, loaded) = cluster {
-        // No snapshot is taken for a mistyped name.
-        _ = try SnapshotForm(of: earlier)
-        later = try await copies.take(
-          by: RunDriver(spec: spec, loaded: loaded, console: console, connection: connection))
-      } else {
-        later = try await copies.path(of: title, configuration: known)
-      }
+    let differs = try await Invocation(cluster, console, connection).call(
+      summarizes: true, now: "the snapshots were only read"
+    ) { cluster in
       console.transient("reading \(before) and \(title)")
-      let compared = try await SnapshotComparing(through: words, keys: keys, filter: filter).compare(earlier, later)
-      await copies.remove()
-      differs = compared.difference.counts.total > 0
-      if !filter.isEmpty, !differs, compared.difference.same == 0 { tellOfNothing(console) }
-      try SnapshotDifferenceText(console: console, keys: keys).show(compared, from: before, to: title, isBrief: brief)
-    } catch {
-      await copies.remove()
-      guard let error = error as? RunFailure else { throw error }
-      ProblemReport(console: console).report(error, now: "the snapshots were only read")
-      throw console.end(ExitStatus(of: [error.code]).code)
+      let changes = try await cluster.compareSnapshots(
+        before, after, through: try CommandWords.through(through), namespaces: namespace.separatedAtCommas,
+        kinds: kind.separatedAtCommas, prefix: prefix)
+      try SnapshotDifferenceText(console: console, keys: changes.keys)
+        .show(changes.compared, from: before, to: title, isBrief: brief)
+      return changes.counts != (0, 0, 0)
     }
     if detailedExitCode, differs { throw ExitStatus.changesDue.code }
-  }
-
-  /// That what was asked for is in neither snapshot: a mistyped name would look like "no differences".
-  private func tellOfNothing(_ console: Console) {
-    let wanted = kind.map { "--kind \($0)" } + namespace.map { "--namespace \($0)" }
-    ProblemReport(console: console).report(
-      Finding(
-        .warning, code: "snapshot.no-such-objects",
-        what: "neither snapshot has objects for \(wanted.joined(separator: " "))",
-        fix: "check the names; `quorate snapshot diff --brief A B` without them counts by kind and namespace"))
   }
 }

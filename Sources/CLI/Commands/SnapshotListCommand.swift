@@ -1,9 +1,9 @@
 internal import QuorateBackups
 internal import ArgumentParser
-internal import QuorateCore
+internal import QuorateBundle
 
 /// `quorate snapshot list`: which snapshots of the cluster there are.
-struct SnapshotListCommand: AsyncParsableCommand {
+struct SnapshotListCommand: ClusterCommand {
   static let configuration = CommandConfiguration(
     commandName: "list", abstract: "Lists the snapshots of the cluster, the latest first; reaches no host.",
     discussion: """
@@ -16,17 +16,11 @@ struct SnapshotListCommand: AsyncParsableCommand {
   @OptionGroup var storing: StoreOptions
 
   func run() async throws {
-    let console = outputOptions.console
-    console.begin("snapshot list")
-    let (spec, loaded) = try configuration.load(console)
-    do throws(RunFailure) {
-      let place = try SnapshotPlace(storing.store, spec: spec, loaded: loaded)
-      let found = try await place.snapshots(of: spec)
-      for snapshot in found { SnapshotText(console: console).show(snapshot) }
-      if found.isEmpty { console.progress("No snapshot of \(spec.name) is in \(place.address).") }
-    } catch {
-      ProblemReport(console: console).report(error, now: "no snapshot was looked at")
-      throw ExitStatus(of: [error.code]).code
+    let invocation = try begin("snapshot list")
+    let (snapshots, place) = try await invocation.call { try await $0.listSnapshots(store: storing.store) }
+    for snapshot in snapshots { SnapshotText(console: invocation.console).show(snapshot) }
+    if snapshots.isEmpty {
+      invocation.console.progress("No snapshot of \(invocation.cluster.spec.name) is in \(place).")
     }
   }
 }

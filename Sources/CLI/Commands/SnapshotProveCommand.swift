@@ -1,7 +1,7 @@
 internal import QuorateBackups
 internal import ArgumentParser
 internal import QuorateConfiguration
-internal import QuorateCore
+internal import QuorateBundle
 
 /// `quorate snapshot prove`: can a snapshot be restored, and is everything there then.
 struct SnapshotProveCommand: AsyncParsableCommand {
@@ -40,48 +40,15 @@ struct SnapshotProveCommand: AsyncParsableCommand {
   @OptionGroup var release: EtcdReleaseOptions
 
   func run() async throws {
-    let console = outputOptions.console
-    console.begin("snapshot prove")
-    let startedAt = Environment.now()
-    let named = name == nil ? try configuration.load(console) : try configuration.loadIfNamed(console)
-    let problems = ProblemReport(console: console)
-    var now = "no snapshot was tried"
-    let input: SnapshotInput
-    let outcome: SnapshotProving.Outcome
-    do throws(RunFailure) {
-      input = try await find(named)
-      let supply = try release.supply(besides: (named ?? configuration.readDefault())?.spec.installation, console)
-      let choice = EtcdChoice(named: etcd.map(ConfigurationOptions.absolute), supply: supply)
-      let proving = SnapshotProving(input, in: try SnapshotPlace.workFolder(), report: console.backupReport)
-      now = "the snapshot is neither proven nor refuted, and nothing of it is left on this machine"
-      outcome = try await Interruption.cancelling { () async throws(RunFailure) in try await proving.prove(with: choice)
-      }
-    } catch {
-      let isInterrupted = error.subject == .connection(.cancelled)
-      problems.report(isInterrupted ? .interrupted(fix: "run the same command again") : error, now: now)
-      throw console.end(isInterrupted ? ExitStatus.interrupted.code : ExitStatus(of: [error.code]).code)
+    let console = outputOptions.begin("snapshot prove")
+    let invocation = Invocation(
+      try name == nil ? configuration.load(console) : configuration.loadIfAny(console, readsDefault: true), console)
+    let proven = try await invocation.call(summarizes: true, now: "no snapshot was tried") { cluster in
+      release.apply(to: &cluster)
+      let (store, words) = (storing.store, try CommandWords.through(through))
+      guard let name else { return try await cluster.proveLatestSnapshot(store: store, through: words, etcd: etcd) }
+      return try await cluster.proveSnapshot(SnapshotReference(name, store: store, through: words), etcd: etcd)
     }
-    let title = name ?? input.path
-    if let failure = outcome.failure {
-      problems.report(
-        failure, now: "do not rely on \(title); what was restored from it is gone from this machine again")
-      throw console.end(ExitStatus(of: [failure.code]).code)
-    }
-    SnapshotText(console: console).show(outcome.proof, of: title, seconds: Environment.now() - startedAt)
-  }
-
-  /// The snapshot that is named, or else the cluster's latest.
-  private func find(_ named: (spec: ClusterSpec, loaded: LoadedConfiguration)?) async throws(RunFailure)
-    -> SnapshotInput
-  {
-    guard name == nil, let (spec, loaded) = named else {
-      return try SnapshotInput.find(name ?? "", in: storing.store, through: through) {
-        named ?? configuration.readDefault()
-      }
-    }
-    let words = try CommandWords.through(through)
-    var latest = try await SnapshotPlace(storing.store, spec: spec, loaded: loaded).latest(of: spec)
-    latest.through = words
-    return latest
+    SnapshotText(console: console).show(proven.proof, of: name ?? proven.address, seconds: invocation.seconds)
   }
 }

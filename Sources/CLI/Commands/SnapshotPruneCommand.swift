@@ -1,9 +1,9 @@
 internal import QuorateBackups
 internal import ArgumentParser
-internal import QuorateCore
+internal import QuorateBundle
 
 /// `quorate snapshot prune`: removes old snapshots from this machine, or from a store.
-struct SnapshotPruneCommand: AsyncParsableCommand {
+struct SnapshotPruneCommand: ClusterCommand {
   static let configuration = CommandConfiguration(
     commandName: "prune",
     abstract: "Removes the older snapshots of the cluster from this machine or a store; reaches no host.",
@@ -44,20 +44,14 @@ struct SnapshotPruneCommand: AsyncParsableCommand {
   }
 
   func run() async throws {
-    let console = outputOptions.console
-    console.begin("snapshot prune")
-    let (spec, loaded) = try configuration.load(console)
-    var now = "what is listed in the folder is still there"
-    do throws(RunFailure) {
-      let place =
-        if let folder { SnapshotPlace(folder: folder) } else {
-          try SnapshotPlace(storing.store, spec: spec, loaded: loaded)
-        }
-      let dialogue = PruningDialogue(of: spec, in: place, by: retention.rule, console: console)
-      if dryRun { try await dialogue.show() } else { try await dialogue.carryOut(isConfirmed: yes, now: &now) }
-    } catch {
-      ProblemReport(console: console).report(error, now: now)
-      throw ExitStatus(of: [error.code]).code
+    let invocation = try begin("snapshot prune")
+    // The argument is a folder, even if it looks like an address.
+    let store = folder.map { $0.contains("://") ? "./" + $0 : $0 } ?? storing.store
+    let text = PruningText(console: invocation.console)
+    let result = try await invocation.call { cluster in
+      cluster.approve = Confirmation(invocation.console, cluster: cluster.spec.name, yes: yes).approve
+      return try await cluster.pruneSnapshots(keeping: retention.rule, store: store, dryRun: dryRun)
     }
+    if dryRun { text.show(dryRun: result) } else { text.show(result) }
   }
 }

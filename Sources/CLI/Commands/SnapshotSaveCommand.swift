@@ -1,10 +1,10 @@
 internal import QuorateBackups
 internal import ArgumentParser
 internal import QuorateConfiguration
-internal import QuorateCore
+internal import QuorateBundle
 
 /// `quorate snapshot save`: a snapshot of one member, checked, in a file of this machine or in a store.
-struct SnapshotSaveCommand: AsyncParsableCommand {
+struct SnapshotSaveCommand: ClusterCommand {
   static let configuration = CommandConfiguration(
     commandName: "save", abstract: "Takes a snapshot of the cluster's data, checks it and keeps it on this machine.",
     discussion: """
@@ -57,58 +57,18 @@ struct SnapshotSaveCommand: AsyncParsableCommand {
   }
 
   func run() async throws {
-    let console = outputOptions.console
-    console.begin("snapshot save")
-    let (spec, loaded) = try configuration.load(console)
-    let startedAt = Environment.now()
-    let driver = try RunDriver(spec: spec, loaded: loaded, console: console, connection: connection)
-    var now = "no snapshot was taken"
-    do {
+    let invocation = try begin("snapshot save", connection)
+    let console = invocation.console
+    try await invocation.call(summarizes: true, now: "no snapshot was taken") { cluster in
       let words = try CommandWords.through(through)
-      try check(spec)
       // Nobody could agree at the end.
-      if retention.isGiven, !yes, !Confirmation.isPossible { throw PruningDialogue.notConfirmed }
-      let store = try store(spec, loaded)
-      let saving = try SnapshotSaving(driver, to: try destination ?? folder(of: store, spec), through: words)
-      var saved = try await driver.save(by: saving, from: from)
-      if let store, store.folder == nil {
-        now = "the snapshot was taken, and is on this machine: \(saved.address)"
-        let sending = SnapshotSending(to: store, report: console.backupReport)
-        saved = try await Interruption.cancelling { [saved] () async throws(RunFailure) in try await sending.send(saved)
-        }
-      }
-      let text = SnapshotText(console: console)
-      text.show(saved.record, path: saved.address)
-      if retention.isGiven {
-        now = "the snapshot was taken, and no older one was removed"
-        let place = store ?? SnapshotPlace(folder: SnapshotFolder.parts(of: saved.address).folder)
-        try await PruningDialogue(of: spec, in: place, by: retention.rule, after: saved, console: console)
-          .carryOut(isConfirmed: yes, now: &now)
-      }
-      text.finish(seconds: Environment.now() - startedAt)
-    } catch let failure as RunFailure where failure.subject == .connection(.cancelled) {
-      driver.problems.report(.interrupted(fix: "run the same command again"), now: now)
-      throw console.end(ExitStatus.interrupted.code)
-    } catch { throw console.end(driver.fail(error, now: now)) }
-  }
-
-  /// The store that is named here or in the configuration; nil: none is, or the user wants a file.
-  private func store(_ spec: ClusterSpec, _ loaded: LoadedConfiguration) throws(RunFailure) -> SnapshotPlace? {
-    guard destination == nil, storing.store != nil || spec.snapshotStore != nil else { return nil }
-    return try SnapshotPlace(storing.store, spec: spec, loaded: loaded)
-  }
-
-  /// The folder of a store on this machine, or else the cluster's own. It is made if it is missing.
-  private func folder(of store: SnapshotPlace?, _ spec: ClusterSpec) throws(RunFailure) -> String {
-    let folder = if let folder = store?.folder { folder } else { try SnapshotPlace.ownFolder(of: spec.name) }
-    SnapshotFile.makeFolders(ConfigurationOptions.absolute(folder))
-    return folder.hasSuffix("/") ? folder : folder + "/"
-  }
-
-  private func check(_ spec: ClusterSpec) throws(RunFailure) {
-    guard let from, !spec.hosts.contains(where: { $0.name == from }) else { return }
-    throw RunFailure(
-      code: "usage.host", what: "--from names \(from), which is not a host of \(spec.name)",
-      why: "its hosts are \(spec.hosts.map(\.name).joined(separator: ", "))", fix: "correct the name")
+      if retention.isGiven, !yes, !Confirmation.isPossible { throw Confirmation.pruningRefused }
+      let new = try await cluster.saveSnapshot(to: destination, store: storing.store, from: from, through: words)
+      SnapshotText(console: console).show(new.record, path: new.address)
+      guard retention.isGiven else { return }
+      cluster.approve = Confirmation(console, cluster: cluster.spec.name, yes: yes).approve
+      PruningText(console: console).show(try await cluster.pruneSnapshots(keeping: retention.rule, after: new))
+    }
+    SnapshotText(console: console).finish(seconds: invocation.seconds)
   }
 }

@@ -1,7 +1,7 @@
 internal import QuorateBackups
 internal import ArgumentParser
 internal import QuorateConfiguration
-internal import QuorateCore
+internal import QuorateBundle
 
 /// `quorate snapshot status`: is a file a whole snapshot, and what does it hold.
 struct SnapshotStatusCommand: AsyncParsableCommand {
@@ -30,37 +30,24 @@ struct SnapshotStatusCommand: AsyncParsableCommand {
   var through: String?
 
   func run() async throws {
-    let console = outputOptions.console
-    console.begin("snapshot status")
-    let named = try configuration.loadIfNamed(console)
-    do throws(RunFailure) {
-      let input = try SnapshotInput.find(file, in: storing.store, through: through) {
-        named ?? configuration.readDefault()
-      }
-      let checked = try await input.check()
-      let liveKeys = try await input.liveKeys(of: checked)
-      guard console.format == .text else {
-        let fields = checked.record.map(SnapshotText.fields)
-        console.result(
-          JSONLine(
-            "snapshot",
-            [("file", .string(file)), ("whole", .boolean(true))]
-              + (fields ?? SnapshotText.fields(checked.contents, checked.snapshot)) + [
-                ("liveKeys", .integer(Int(liveKeys)))
-              ]
-          ).text)
-        return
-      }
-      SnapshotText(console: console).show(checked.contents, checked.snapshot, liveKeys: liveKeys)
-      let version = checked.contents.clusterVersion.map { "etcd \($0)" } ?? "an unknown version"
-      console.result("  cluster   \(version), members \(checked.contents.members.map(\.name).joined(separator: ", "))")
-      if let record = checked.record {
-        console.result("  taken     \(record.takenAt) from \(record.member) of \(record.cluster) (\(record.clusterID))")
-        if let behind = record.behindFinding { ProblemReport(console: console).report(behind) }
-      }
-    } catch {
-      ProblemReport(console: console).report(error, now: "\(file) cannot be restored as it is")
-      throw ExitStatus(of: [error.code]).code
+    let console = outputOptions.begin("snapshot status")
+    var snapshot = SnapshotReference(file, store: storing.store)
+    let invocation = Invocation(try configuration.loadIfAny(console, readsDefault: snapshot.needsStore), console)
+    let whole = try await invocation.call(now: "\(file) was not read") { cluster in
+      snapshot.through = try CommandWords.through(through)
+      return try await cluster.checkSnapshot(snapshot)
     }
+    guard console.format == .text else {
+      let fields = whole.record.map(SnapshotText.fields) ?? SnapshotText.fields(whole.contents, whole.snapshot)
+      return console.object(
+        "snapshot",
+        [("file", .string(file)), ("whole", .boolean(true))] + fields + [("liveKeys", .integer(Int(whole.liveKeys)))])
+    }
+    SnapshotText(console: console).show(whole.contents, whole.snapshot, liveKeys: whole.liveKeys)
+    let version = whole.contents.clusterVersion.map { "etcd \($0)" } ?? "an unknown version"
+    console.result("  cluster   \(version), members \(whole.contents.members.map(\.name).joined(separator: ", "))")
+    guard let record = whole.record else { return }
+    console.result("  taken     \(record.takenAt) from \(record.member) of \(record.cluster) (\(record.clusterID))")
+    if let behind = record.behindFinding { ProblemReport(console: console).report(behind) }
   }
 }

@@ -1,6 +1,6 @@
 internal import QuorateBackups
 internal import ArgumentParser
-internal import QuorateCore
+internal import QuorateBundle
 
 /// `quorate snapshot timer`: snapshots by the clock, from this machine.
 struct SnapshotTimerCommand: AsyncParsableCommand {
@@ -62,9 +62,8 @@ struct SnapshotTimerCommand: AsyncParsableCommand {
   }
 
   func run() async throws {
-    let console = outputOptions.console
-    console.begin("snapshot timer")
-    let (spec, _) = try configuration.load(console)
+    let console = outputOptions.begin("snapshot timer")
+    let spec = try configuration.load(console).spec
     let calendar = calendar ?? (prove ? "*-*-* 03:30:00" : "*-*-* 00/6:15:00")
     try await OperatorTimer.carryOut(
       timer, calendar: calendar, console: console, connection: connection,
@@ -114,7 +113,7 @@ struct SnapshotTimerCommand: AsyncParsableCommand {
 
   /// The words that name the store, if one is named here; every run finds the configuration's.
   private var store: [String] {
-    storing.store.map { ["--store", SnapshotPlace.parts(of: $0) == nil ? ConfigurationOptions.absolute($0) : $0] } ?? []
+    storing.store.map { ["--store", SnapshotReference.parts(of: $0) == nil ? ThisMachine.absolute($0) : $0] } ?? []
   }
 
   private func described(_ spec: ClusterSpec, at calendar: String) throws(RunFailure) -> OperatorTimer {
@@ -122,9 +121,9 @@ struct SnapshotTimerCommand: AsyncParsableCommand {
     let prune = ["snapshot", "prune", "--yes"] + keeping + configuration.words
     var commands = [try saving(spec), prune + store + (folder.map { [$0] } ?? [])]
     // What a store did not take stays on this machine, and must not fill its disk.
-    let named = storing.store.map { SnapshotPlace.parts(of: $0) != nil }
-    let isElsewhere = folder == nil && (named ?? spec.snapshotStore.map { $0.plugin != "folder" } ?? false)
-    if isElsewhere { commands.insert(prune + [try SnapshotPlace.ownFolder(of: spec.name)], at: 0) }
+    let named = storing.store.map { SnapshotReference.parts(of: $0) != nil }
+    let isElsewhere = folder == nil && (named ?? spec.snapshotStore.map { !$0.isFolderStore } ?? false)
+    if isElsewhere { commands.insert(prune + [try ThisMachine.snapshotFolder(of: spec.name)], at: 0) }
     return try OperatorTimer(
       name: "quorate-snapshot-\(spec.name)", about: "Snapshot of the etcd cluster \(spec.name)", calendar: calendar,
       commands: commands, mayFail: isElsewhere ? 1 : 0)

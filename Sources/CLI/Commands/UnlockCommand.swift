@@ -1,9 +1,9 @@
 internal import ArgumentParser
 internal import Glibc
-internal import QuorateCore
+internal import QuorateBundle
 
 /// `quorate unlock`: shows who holds the lock, and ends it if the holder is gone.
-struct UnlockCommand: AsyncParsableCommand {
+struct UnlockCommand: ClusterCommand {
   static let configuration = CommandConfiguration(
     commandName: "unlock", abstract: "Says who holds the hosts' lock, and releases it if the holder is gone.",
     discussion: """
@@ -20,68 +20,25 @@ struct UnlockCommand: AsyncParsableCommand {
   var force: String?
 
   func run() async throws {
-    let console = outputOptions.console
-    console.begin("unlock")
-    let (spec, loaded) = try configuration.load(console)
-    if let force, force != spec.name {
-      ProblemReport(console: console).report(
-        RunFailure(
-          code: "usage.cluster-name", what: "--force names \(force), but the cluster is \(spec.name)",
+    let invocation = try begin("unlock", connection)
+    let ended = try await invocation.call(summarizes: true) { cluster in
+      if let force, force != cluster.spec.name {
+        throw RunFailure(
+          code: "usage.cluster-name", what: "--force names \(force), but the cluster is \(cluster.spec.name)",
           why: "the name confirms which cluster's lock is taken away",
-          fix: "check which cluster you mean, and name its configuration with -f: this one is not for \(force)"),
-        now: "nothing was changed on any host")
-      throw console.end(ExitStatus.usage.code)
-    }
-    let driver = try RunDriver(spec: spec, loaded: loaded, console: console, connection: connection)
-    do { try await driver.withConnections { try await unlock(spec, driver) } } catch {
-      throw console.end(driver.fail(error, now: "nothing was changed on any host"))
-    }
-  }
-
-  private func unlock(_ spec: ClusterSpec, _ driver: RunDriver) async throws {
-    let console = driver.console
-    let unreachable = await driver.run.connect()
-    driver.tell(unreachable, now: "nothing was changed on any host")
-    let states = await driver.run.lockStates().filter { entry in !unreachable.contains { $0.host == entry.host.name } }
-    var failures = unreachable
-    var taken: [(host: HostSpec, state: LockState)] = []
-    var alive: (host: HostSpec, state: LockState)?
-    for (host, result) in states {
-      switch result {
-      case .failure(let failure):
-        driver.tell([failure], now: "nothing was changed on any host")
-        failures.append(failure)
-      case .success(let state):
-        show(host, state, console)
-        if !state.isFree { taken.append((host, state)) }
-        if state.isAlive { alive = alive ?? (host, state) }
+          fix: "check which cluster you mean, and name its configuration with -f: this one is not for \(force)")
       }
+      return try await cluster.unlock(force: force != nil) { show($0, $1, invocation.console) }
     }
-    if let alive, force == nil {
-      let holder = alive.state.holder?.description ?? "a run that left no name"
-      throw RunFailure(
-        host: alive.host.name, code: "run.locked", what: "a run that is still alive holds the lock: \(holder)",
-        why: "without its lock it would stop half way",
-        fix: "wait, or stop it where it runs; to take the lock away from it: quorate unlock\(configuration.arguments) "
-          + "--force \(spec.name)")
-    }
-    for (host, state) in taken {
-      if let failure = await driver.run.endLock(on: host, as: state) {
-        driver.tell([failure], now: "the lock is as it was on \(host.name)")
-        failures.append(failure)
-      }
-    }
-    guard failures.isEmpty else { throw ExitStatus(of: failures.map(\.code)).code }
-    finish(taken.map(\.state), console)
+    finish(ended, invocation.console)
   }
 
   private func finish(_ ended: [LockState], _ console: Console) {
     guard console.format == .text else {
-      console.result(
-        JSONLine(
-          "summary",
-          [("outcome", .string("done")), ("unlocked", .integer(ended.count)), ("forced", .boolean(force != nil))]
-        ).text)
+      console.object(
+        "summary",
+        [("outcome", .string("done")), ("unlocked", .integer(ended.count)), ("forced", .boolean(force != nil))]
+      )
       return
     }
     guard !ended.isEmpty else { return console.result("No lock is held.") }
@@ -94,26 +51,24 @@ struct UnlockCommand: AsyncParsableCommand {
   }
 
   private static func isOfThisMachine(_ holder: LockHolder) -> Bool {
-    holder.machine.map { Environment.whoAndWhere.hasSuffix(" on " + $0) } ?? false
+    holder.machine.map { ThisMachine.whoAndWhere.hasSuffix(" on " + $0) } ?? false
   }
 
   private static func isRunning(_ process: Int32) -> Bool { kill(process, 0) == 0 || errno == EPERM }
 
   private func show(_ host: HostSpec, _ state: LockState, _ console: Console) {
     guard console.format == .text else {
-      console.result(
-        JSONLine(
-          "lock",
-          [
-            ("host", .string(host.name)), ("held", .boolean(state.isHeld)), ("alive", .boolean(state.isAlive)),
-            ("holder", .optional(state.holder?.description)), ("from", .optional(state.origin)),
-            ("silentSeconds", state.silentSeconds.map { .integer($0) } ?? .null),
-            ("working", .list(state.working.map { .integer($0.id) })),
-          ]
-        ).text)
+      console.object(
+        "lock",
+        [
+          ("host", .string(host.name)), ("held", .boolean(state.isHeld)), ("alive", .boolean(state.isAlive)),
+          ("holder", .optional(state.holder?.description)), ("from", .optional(state.origin)),
+          ("silentSeconds", state.silentSeconds.map { .integer($0) } ?? .null),
+          ("working", .list(state.working.map { .integer($0.id) })),
+        ])
       return
     }
-    console.result("  \(host.name.padded(to: 10)) \(Self.text(state))")
+    console.result("  \(host.name.padded(to: 10)) \(Self.text(state))", hanging: 13)
   }
 
   private static func text(_ state: LockState) -> String {

@@ -1,9 +1,9 @@
 internal import ArgumentParser
 internal import QuorateConfiguration
-internal import QuorateCore
+internal import QuorateBundle
 
 /// `quorate upgrade`: another version of Kubernetes or etcd, member by member.
-struct UpgradeCommand: AsyncParsableCommand {
+struct UpgradeCommand: ChangingCommand {
   static let configuration = CommandConfiguration(
     commandName: "upgrade", abstract: "Moves the members to another version, one at a time, the leader last.",
     discussion: """
@@ -31,64 +31,10 @@ struct UpgradeCommand: AsyncParsableCommand {
   @OptionGroup var installation: InstallationOptions
 
   func run() async throws {
-    let console = outputOptions.console
-    console.begin("upgrade")
-    let (configured, loaded) = try configuration.load(console, at: to)
-    var spec = configured
-    spec.installation = installation.source(besides: configured.installation)
+    let invocation = try prepare("upgrade", installing: installation)
     let version = to.version
-    let etcd = spec.etcdVersion ?? spec.kubernetesVersion.flatMap { KubernetesRelease($0)?.etcdVersion } ?? version
-    let secrets = connection.secrets
-    let request = try await request(etcd, spec, loaded, console, secrets)
-    let line = to.isKubernetes ? "kubernetesVersion: v\(version)" : "etcd: {version: \(version)}"
-    let change = change(version, spec, loaded)
-    try await PlanApplication.carryOut(
-      "upgrade", .upgrade(request), spec: spec, loaded: loaded, console: console, connection: connection,
-      secrets: secrets, execution: execution,
-      next: (change == nil ? "set `\(line)` in \(configuration.title), then " : "")
-        + "quorate status\(configuration.arguments)", change: change)
-  }
-
-  /// The file with the new version; nil if it cannot be changed from here: then the user is asked to.
-  private func change(_ version: Version, _ spec: ClusterSpec, _ loaded: LoadedConfiguration) -> ConfigurationChange? {
-    guard configuration.file != ConfigurationFile.standardInput,
-      case .success(let before) = ConfigurationFile.read(configuration.file, from: ConfigurationOptions.workingFolder)
-    else { return nil }
-    let edit = VersionEdit(before, loaded)
-    guard let after = to.isKubernetes ? edit.text(kubernetes: version) : edit.text(etcd: version),
-      let read = configuration.read(after).spec, read.kubernetesVersion == spec.kubernetesVersion,
-      read.etcdVersion == spec.etcdVersion, read.hosts == spec.hosts
-    else { return nil }
-    let line = to.isKubernetes ? "kubernetesVersion: v\(version)" : "etcd.version: \(version)"
-    return ConfigurationChange(
-      path: configuration.file, before: before, after: after, sentence: "The configuration now says \(line).",
-      byHand: "write \(line)", fields: [("version", .string("\(version)"))])
-  }
-
-  /// Asks the hosts what an upgrade must know beforehand.
-  private func request(
-    _ etcd: Version, _ spec: ClusterSpec, _ loaded: LoadedConfiguration?, _ console: Console,
-    _ secrets: TerminalSecrets
-  ) async throws -> UpgradeRequest {
-    let driver = try RunDriver(
-      spec: spec, loaded: loaded, console: console, connection: connection, secrets: secrets)
-    do {
-      return try await driver.withConnections {
-        let survey = try await driver.survey(locking: false)
-        driver.tell(survey.failures, now: "nothing was changed on any host")
-        guard survey.failures.isEmpty else { throw ExitStatus(of: survey.failures.map(\.code)).code }
-        let required = try await driver.run.requiredImages(survey)
-        let (images, failures) = await driver.run.presentImages(required)
-        driver.tell(failures, now: "nothing was changed on any host")
-        guard failures.isEmpty else { throw ExitStatus(of: failures.map(\.code)).code }
-        var missing: [String: [String]] = [:]
-        for host in images where !host.missing.isEmpty { missing[host.host] = host.missing }
-        let authentication = await driver.run.authenticationState()
-        var request = UpgradeRequest(
-          etcd: etcd, missingImages: missing, isAuthenticationEnabled: authentication == true)
-        request.isAuthenticationUnknown = authentication == nil ? true : nil
-        return request
-      }
-    } catch { throw driver.fail(error, now: "nothing was changed on any host") }
+    let line = version.isOfKubernetes ? "kubernetesVersion: v\(version)" : "etcd: {version: \(version)}"
+    let byHand = invocation.cluster.canRecord(version) ? "" : "set `\(line)` in \(configuration.reference.title), then "
+    try await invocation.change(execution, next: byHand + "quorate status") { try await $0.upgrade(to: version) }
   }
 }

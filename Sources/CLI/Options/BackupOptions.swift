@@ -1,5 +1,5 @@
 internal import ArgumentParser
-internal import QuorateCore
+internal import QuorateBundle
 
 /// What the commands that say how the cluster is are to say of its backups, and where else they write all of it.
 struct BackupOptions: ParsableArguments {
@@ -33,15 +33,5 @@ struct BackupOptions: ParsableArguments {
     }
   }
 
-  /// How old backups may be: these options take precedence over the configuration.
-  func limits(_ spec: ClusterSpec) -> BackupLimits {
-    BackupLimits(
-      snapshotSeconds: maxBackupAge?.seconds ?? spec.backupLimits?.snapshotSeconds,
-      proofSeconds: maxProofAge?.seconds ?? spec.backupLimits?.proofSeconds)
-  }
-
-  /// Writes the metrics, if the user wants a file with them.
-  func write(_ metrics: HealthMetrics) throws(RunFailure) {
-    if let textfile { try PrometheusText.write(metrics.text, to: textfile) }
-  }
+  var limits: BackupLimits { BackupLimits(snapshotSeconds: maxBackupAge?.seconds, proofSeconds: maxProofAge?.seconds) }
 }

@@ -1,6 +1,6 @@
 internal import ArgumentParser
 internal import Glibc
-internal import QuorateCore
+internal import QuorateBundle
 
 /// How a command reaches the hosts, and where passwords come from.
 struct ConnectionOptions: ParsableArguments {

@@ -1,6 +1,5 @@
 internal import ArgumentParser
 internal import QuorateBundle
-internal import QuorateCore
 internal import QuorateProvisioning
 
 /// Where a trial restore gets its etcd if this machine has none that fits.
@@ -13,18 +12,13 @@ struct EtcdReleaseOptions: ParsableArguments {
 
   /// The words that give them again, in any folder.
   var words: [String] {
-    (install ? ["--install"] : []) + (bundle.map { ["--bundle", ConfigurationOptions.absolute($0)] } ?? [])
+    (install ? ["--install"] : []) + (bundle.map { ["--bundle", ThisMachine.absolute($0)] } ?? [])
   }
 
-  /// The source that these options or the configuration choose; nil: none has etcd's releases.
-  func supply(besides configured: InstallationSpec?, _ console: Console) throws(RunFailure) -> (any ProgramSupply)? {
+  /// Gives a cluster the source of etcd that these options choose.
+  func apply(to cluster: inout ManagedCluster) {
     // A distribution's packages are for hosts.
-    let configured = configured?.source == .packages ? nil : configured
-    guard let source = InstallationOptions.source(install: install, bundle: bundle, besides: configured),
-      source.source != .hosts
-    else { return nil }
-    return try ProgramSupplies.make(
-      source, cacheFolder: try ThisMachine.cacheFolder(),
-      report: DownloadReporter(console: console, journal: nil).report)
+    let configured = cluster.spec.installation?.source == .packages ? nil : cluster.spec.installation
+    cluster.spec.installation = InstallationOptions.source(install: install, bundle: bundle, besides: configured)
   }
 }

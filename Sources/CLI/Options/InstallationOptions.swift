@@ -1,5 +1,5 @@
 internal import ArgumentParser
-internal import QuorateCore
+internal import QuorateBundle
 
 /// Whether hosts get what they lack, and from where.
 struct InstallationOptions: ParsableArguments {
@@ -9,18 +9,14 @@ struct InstallationOptions: ParsableArguments {
   @Option(name: .long, help: "Install it from this file, which `quorate bundle make` has written; needs no network.")
   var bundle: String?
 
-  /// The source of programs that these options choose; nil: there is none.
-  ///
-  /// - Parameter configured: The one that the configuration names.
-  func source(besides configured: InstallationSpec?) -> InstallationSpec? {
-    Self.source(install: install, bundle: bundle, besides: configured)
+  /// Gives a cluster the source of programs that these options choose.
+  func apply(to cluster: inout ManagedCluster) {
+    cluster.spec.installation = Self.source(install: install, bundle: bundle, besides: cluster.spec.installation)
   }
 
-  /// Likewise, from their values.
+  /// - Parameter configured: The source that the configuration names.
   static func source(install: Bool, bundle: String?, besides configured: InstallationSpec?) -> InstallationSpec? {
-    if let bundle {
-      return InstallationSpec(source: .bundle, bundleFile: ConfigurationOptions.absolute(bundle))
-    }
+    if let bundle { return InstallationSpec(source: .bundle, bundleFile: ThisMachine.absolute(bundle)) }
     guard install, configured == nil || configured?.source == .hosts else { return configured }
     return InstallationSpec(source: .upstream, mirror: configured?.mirror)
   }

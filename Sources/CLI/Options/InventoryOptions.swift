@@ -1,6 +1,6 @@
 internal import ArgumentParser
 internal import QuorateConfiguration
-internal import QuorateCore
+internal import QuorateBundle
 
 /// The sources of hosts for `quorate init`.
 struct InventoryOptions: ParsableArguments {
@@ -57,7 +57,7 @@ struct InventoryOptions: ParsableArguments {
     guard chosen != nil else { return nil }
     let options = self
     var surroundings = InventorySurroundings.process(
-      workingFolder: ConfigurationOptions.workingFolder, homeFolder: Environment.home)
+      workingFolder: ThisMachine.workingFolder, homeFolder: ThisMachine.homeFolder)
     surroundings.answer = ProgramAnswer.run
     let machine = surroundings
     let inventory = await DetachedThread.value(of: { options.inventory(machine) })

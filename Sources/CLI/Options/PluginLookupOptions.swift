@@ -2,7 +2,6 @@ internal import ArgumentParser
 internal import Glibc
 internal import QuorateBundle
 internal import QuorateConfiguration
-internal import QuorateCore
 internal import QuoratePluginDirectory
 
 /// Which plugins a command is about: those that a configuration would find.
@@ -26,36 +25,36 @@ struct PluginLookupOptions: ParsableArguments {
   /// - Throws: The exit status if there is a configuration whose plugin folders cannot be read, after printing the
   ///   reason: otherwise their plugins would silently be missing.
   func look(_ console: Console) throws -> PluginLookup {
-    let shelf = plugins.shelf(of: file)
+    let finder = plugins.finder(of: file)
     let name = file ?? ConfigurationFile.defaultName
     guard file != nil || access(name, F_OK) == 0 else {
-      return PluginLookup(shelf: shelf, configured: [], baseFolder: ConfigurationOptions.workingFolder, loaded: nil)
+      return PluginLookup(finder: finder, configured: [], baseFolder: ThisMachine.workingFolder, loaded: nil)
     }
-    let loaded = shelf.configurationLoader.load(path: name)
+    let loaded = finder.configurationLoader.load(path: name)
     guard loaded.pluginFolderErrors.isEmpty else {
       ProblemReport(console: console).report(loaded.pluginFolderErrors)
       throw ExitStatus.configuration.code
     }
     return PluginLookup(
-      shelf: shelf, configured: loaded.pluginFolders, baseFolder: loaded.baseFolder, loaded: loaded)
+      finder: finder, configured: loaded.pluginFolders, baseFolder: loaded.baseFolder, loaded: loaded)
   }
 }
 
 /// What was found.
 struct PluginLookup {
-  let shelf: PluginShelf
+  let finder: PluginFinder
   let configured: [String]
   let baseFolder: String
   /// The configuration; nil: there is none.
   let loaded: LoadedConfiguration?
 
-  var catalog: PluginCatalog { shelf.catalog(configured: configured) }
+  var catalog: PluginCatalog { finder.catalog(configured: configured) }
 
   /// The path of the lock file, even if it does not exist.
-  var lockPath: String { PluginShelf.lock(in: baseFolder).path }
+  var lockPath: String { PluginFinder.lock(in: baseFolder).path }
 
   /// The lock file, if there is one.
-  var existingLock: String? { PluginShelf.lock(in: baseFolder).existing }
+  var existingLock: String? { PluginFinder.lock(in: baseFolder).existing }
 
   /// The state of the lock file if nothing was written.
   var lockState: String {
@@ -63,10 +62,10 @@ struct PluginLookup {
   }
 
   /// Loads plugins as a run would.
-  var loader: PluginLoader { shelf.loader(lock: existingLock) }
+  var loader: PluginLoader { finder.loader(lock: existingLock) }
 
   /// What makes another command find the same plugins: empty, or with a blank before it.
-  var arguments: String { shelf.arguments }
+  var arguments: String { finder.arguments }
 
   /// The lock file's content and its faults; nil: there is none.
   var readLock: (lock: PluginLock?, findings: [Finding])? {
@@ -90,7 +89,7 @@ struct PluginLookup {
     let bundled = BundledPlugins.all.map(\.descriptor)
     if bundled.contains(where: { $0.id == name }) { return nil }
     let near = NearestName.find(name, among: bundled.map(\.id) + catalog.plugins.map(\.name))
-    let folders = shelf.places(configured: configured).map(\.path)
+    let folders = finder.places(configured: configured).map(\.path)
     problems.report(
       Finding(
         .error, code: "plugin.unknown", what: "there is no plugin `\(name)`",
@@ -122,7 +121,7 @@ struct PluginLookup {
     }
     add(loaded)
     for environment in loaded.environments {
-      let own = shelf.configurationLoader.load(path: path, environment: environment)
+      let own = finder.configurationLoader.load(path: path, environment: environment)
       add(own)
       for var finding in own.findings where finding.severity == .error && !loaded.findings.contains(finding) {
         finding.what = "in the environment \(environment), \(finding.what)"

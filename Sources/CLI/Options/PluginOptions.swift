@@ -1,3 +1,4 @@
+internal import QuorateBundle
 internal import ArgumentParser
 
 /// Where outside plugins are looked for.
@@ -17,20 +18,15 @@ struct PluginOptions: ParsableArguments {
   /// For a group that declares the option itself.
   init(_ pluginDir: [String]) { self.pluginDir = pluginDir }
 
-  /// The plugins that there are.
-  var shelf: PluginShelf {
-    PluginShelf(folders: pluginDir.map(ConfigurationOptions.absolute), arguments: arguments(file: nil))
-  }
-
-  /// The plugins that there are with a configuration.
-  func shelf(of file: String?) -> PluginShelf {
-    var shelf = shelf
-    shelf.arguments = arguments(file: file)
-    return shelf
+  /// Finds the plugins that there are with a configuration.
+  func finder(of file: String? = nil) -> PluginFinder {
+    var finder = PluginFinder(folders: pluginDir, hostProgram: "/proc/self/exe")
+    (finder.arguments, finder.preparesProcess) = (arguments(file: file), StandardOutput.keepFromPlugins)
+    return finder
   }
 
   /// What makes another command find the same plugins: empty, or with a blank before it.
   ///
   /// - Parameter file: The configuration's file; nil: the usual one, or none.
-  func arguments(file: String?) -> String { PluginShelf.arguments(file: file, folders: pluginDir) }
+  func arguments(file: String?) -> String { PluginFinder.arguments(file: file, folders: pluginDir) }
 }

@@ -1,5 +1,5 @@
 internal import ArgumentParser
-internal import QuorateCore
+internal import QuorateBundle
 
 /// Which snapshots stay when older ones are removed.
 struct RetentionOptions: ParsableArguments {

@@ -1,49 +1,43 @@
-internal import QuorateCore
+internal import Glibc
+internal import QuorateBundle
 
 /// How a cluster's backups are, as `quorate status` and `quorate health` tell it.
 struct BackupText: Sendable {
-  let state: BackupState
-  let limits: BackupLimits
-  /// Where they were looked for.
-  let place: String
-  /// Whether there is a cluster that could have some.
-  let isExpected: Bool
-  let now: Instant
+  let status: BackupStatus
+  /// How far this machine's time zone is ahead of UTC.
   let secondsAheadOfUTC: Int64
 
-  /// The findings about them.
-  var findings: [Finding] { isRelevant ? state.judged(by: limits, at: now).findings : [] }
+  init(_ status: BackupStatus, secondsAheadOfUTC: Int64? = nil) {
+    var (seconds, parts) = (time_t(status.now.secondsSinceEpoch), tm())
+    self.status = status
+    self.secondsAheadOfUTC = secondsAheadOfUTC ?? (localtime_r(&seconds, &parts) == nil ? 0 : Int64(parts.tm_gmtoff))
+  }
 
-  /// Whether they keep the user's limits; true if there are none.
-  var isWithinLimits: Bool { !isRelevant || state.judged(by: limits, at: now).isWithinLimits }
-
-  /// Without a cluster, there is nothing to back up.
-  private var isRelevant: Bool { isExpected || state.last != nil }
+  private var state: BackupState { status.state }
+  private var now: Instant { status.now }
 
   /// Prints them.
   func show(_ console: Console) {
     guard console.format == .json else {
-      if isRelevant { console.result("  " + line) }
+      if status.isRelevant { console.result("  " + line, hanging: 4) }
       return
     }
-    console.result(
-      JSONLine(
-        "backup",
-        [
-          ("file", .optional(state.last?.address)), ("takenAt", .optional(state.last?.takenAt.text)),
-          ("ageSeconds", state.last.map { .integer(Int(age(of: $0.takenAt))) } ?? .null),
-          ("provenAt", .optional(state.lastProof?.triedAt.text)),
-          ("restoreSeconds", (state.lastProof?.seconds).map { .number($0) } ?? .null),
-          ("trialFailure", .optional(state.lastTrial?.failure)), ("fault", .optional(state.fault?.why)),
-          ("unusable", .strings(state.unusable.map(\.address))), ("withinLimits", .boolean(isWithinLimits)),
-        ]
-      ).text)
+    console.object(
+      "backup",
+      [
+        ("file", .optional(state.last?.address)), ("takenAt", .optional(state.last?.takenAt.text)),
+        ("ageSeconds", state.last.map { .integer(Int(age(of: $0.takenAt))) } ?? .null),
+        ("provenAt", .optional(state.lastProof?.triedAt.text)),
+        ("restoreSeconds", (state.lastProof?.seconds).map { .number($0) } ?? .null),
+        ("trialFailure", .optional(state.lastTrial?.failure)), ("fault", .optional(state.fault?.why)),
+        ("unusable", .strings(state.unusable.map(\.address))), ("withinLimits", .boolean(status.isWithinLimits)),
+      ])
   }
 
   /// `last backup 40 minutes ago, proven last night, a restore takes 42 s`
   var line: String {
     if state.fault != nil { return "last backup unknown" }
-    guard let last = state.last else { return "no \(state.unusable.isEmpty ? "" : "usable ")backup in \(place)" }
+    guard let last = state.last else { return "no \(state.unusable.isEmpty ? "" : "usable ")backup in \(status.place)" }
     return "last backup \(ago(last.takenAt)), \(proof)"
   }
 

@@ -1,4 +1,4 @@
-internal import QuorateCore
+internal import QuorateBundle
 
 /// A check of certificates as metrics.
 struct CertificateMetrics {

@@ -1,4 +1,4 @@
-internal import QuorateCore
+internal import QuorateBundle
 
 /// A check of certificates as a table, or as JSON lines.
 struct CertificateText {
@@ -30,16 +30,14 @@ struct CertificateText {
     let warnings = check.certificates.count { $0.level == .warning }
     let first = check.firstToEnd
     guard console.format == .text else {
-      console.result(
-        JSONLine(
-          "summary",
-          [
-            ("certificates", .integer(check.certificates.count)), ("critical", .integer(critical)),
-            ("warnings", .integer(warnings)), ("level", .string(check.level.word)),
-            ("daysLeft", first?.daysLeft.map { .integer(Int($0)) } ?? .null),
-            ("unreached", .strings(check.places.filter { !$0.isReached }.map(\.host))),
-          ]
-        ).text)
+      console.object(
+        "summary",
+        [
+          ("certificates", .integer(check.certificates.count)), ("critical", .integer(critical)),
+          ("warnings", .integer(warnings)), ("level", .string(check.level.word)),
+          ("daysLeft", first?.daysLeft.map { .integer(Int($0)) } ?? .null),
+          ("unreached", .strings(check.places.filter { !$0.isReached }.map(\.host))),
+        ])
       return
     }
     let end = first.map { first in

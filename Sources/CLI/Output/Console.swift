@@ -1,6 +1,6 @@
 internal import ArgumentParser
 internal import Glibc
-internal import QuorateCore
+internal import QuorateBundle
 internal import Synchronization
 
 /// A command's output: results go to standard output, everything else to standard error. Only this type prints.
@@ -16,15 +16,18 @@ final class Console: Sendable {
   private let resultsAreData: Bool
   private let live = Mutex("")
   /// What names this command's configuration to another one, each word with a blank before it: errors name such commands.
-  let configurationArguments = Mutex("")
+  private let configurationArguments = Mutex("")
+  private let isQuiet: Bool
 
-  /// - Parameter resultsAreData: Whether the printed result is a file's content, which progress must not mix with.
-  init(format: Format, resultsAreData: Bool = false) {
-    self.format = format
+  /// - Parameters:
+  ///   - resultsAreData: Whether the printed result is a file's content, which progress must not mix with.
+  ///   - isQuiet: Whether progress is left out.
+  init(format: Format, resultsAreData: Bool = false, isQuiet: Bool = false) {
+    (self.format, self.isQuiet) = (format, isQuiet)
     self.resultsAreData = resultsAreData
-    let dumb = environment("TERM") == "dumb"
+    let dumb = ThisMachine.variable("TERM") == "dumb"
     isLive = format == .text && isatty(STDERR_FILENO) == 1 && isatty(StandardOutput.descriptor) == 1 && !dumb
-    usesColor = isLive && (environment("NO_COLOR") ?? "").isEmpty
+    usesColor = isLive && (ThisMachine.variable("NO_COLOR") ?? "").isEmpty
   }
 
   /// From now on, commands in messages are completed for one configuration.
@@ -32,8 +35,23 @@ final class Console: Sendable {
     configurationArguments.withLock { $0 = configuration.arguments }
   }
 
+  /// A text whose commands take the configuration of this run.
+  func completed(_ text: String) -> String {
+    NamedCommands.completed(text, with: configurationArguments.withLock(\.self))
+  }
+
+  /// The terminal's columns; nil: output goes elsewhere, and lines may have any length.
+  var width: Int? { isLive ? columns : nil }
+
   /// Prints a line of the result.
-  func result(_ line: String) { write(resultsAreData ? line : harmless(line), to: StandardOutput.descriptor) }
+  ///
+  /// - Parameter hanging: How far its rest is indented if it is too long for the terminal; nil: it is not wrapped.
+  func result(_ line: String, hanging: Int? = nil) {
+    write(resultsAreData ? line : shown(line, hanging), to: StandardOutput.descriptor)
+  }
+
+  /// Prints an object of `--output json`.
+  func object(_ type: String, _ fields: [(String, JSONLine.Value)]) { result(JSONLine(type, fields).text) }
 
   /// Prints the first line of every `--output json`.
   func begin(_ command: String) {
@@ -57,16 +75,29 @@ final class Console: Sendable {
 
   /// Prints a line about what happens: with the results, unless they are data; nowhere with JSON, which has its own lines.
   func progress(_ line: String) {
-    guard format == .text else { return }
-    write(harmless(line), to: resultsAreData ? STDERR_FILENO : StandardOutput.descriptor)
+    guard format == .text, !isQuiet else { return }
+    // A host's line continues below its text.
+    let hanging = line.hasPrefix("    ") ? 15 : line.hasPrefix(arrow) ? 4 : 0
+    write(shown(line, hanging), to: resultsAreData ? STDERR_FILENO : StandardOutput.descriptor)
   }
 
+  /// What the heading of a step begins with.
+  var arrow: String { styled("==>", .bold) }
+
+  /// Prints the last words of a command.
+  func finished(in seconds: Double, _ text: String) { progress("\(arrow) Finished in \(seconds.secondsText). \(text)") }
+
   /// Prints a line for the person who must act.
-  func complaint(_ line: String) { write(harmless(line), to: STDERR_FILENO) }
+  func complaint(_ line: String, hanging: Int? = nil) { write(shown(line, hanging), to: STDERR_FILENO) }
+
+  private func shown(_ line: String, _ hanging: Int?) -> String {
+    guard let width, let hanging else { return harmless(line) }
+    return harmless(line).wrapped(to: width, hanging: hanging)
+  }
 
   /// Shows a line that the next one replaces; nothing without a terminal.
   func transient(_ line: String) {
-    guard isLive else { return }
+    guard isLive, !isQuiet else { return }
     live.withLock { shown in
       guard shown != line else { return }
       shown = line
@@ -138,6 +169,3 @@ final class Console: Sendable {
 
   private static func sequence(_ style: String) -> String { "\u{1B}[\(style)m" }
 }
-
-/// An environment variable's value.
-func environment(_ name: String) -> String? { getenv(name).map { String(cString: $0) } }

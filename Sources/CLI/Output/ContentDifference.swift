@@ -1,4 +1,4 @@
-internal import QuorateCore
+internal import QuorateBundle
 
 /// What changes in a file, line by line. A secret shows its fingerprint only; what does not exist yet shows its slot.
 struct ContentDifference {

@@ -1,4 +1,4 @@
-internal import QuorateCore
+internal import QuorateBundle
 
 /// The control plane's nodes, a line or an object each. Without nodes in the configuration it prints nothing.
 struct ControlPlaneText {
@@ -51,18 +51,16 @@ struct ControlPlaneText {
   private func showObjects() {
     for node in plane.nodes {
       let isKnown = node.readiness == .ready || node.readiness.isDown
-      console.result(
-        JSONLine(
-          "node",
-          [
-            ("host", .string(node.host.name)), ("link", .string(node.link.rawValue)),
-            ("ready", (isKnown ? .boolean(node.readiness == .ready) : nil) ?? .null),
-            ("why", .optional(node.readiness.reason)), ("endpoints", .strings(node.endpoints)),
-            ("notMembers", .strings(node.strangers)), ("unknownMembers", .strings(node.unknownMembers)),
-            ("ca", .string(node.trust.rawValue)),
-            ("certificateDays", days(of: node).map { .integer(Int($0)) } ?? .null),
-          ]
-        ).text)
+      console.object(
+        "node",
+        [
+          ("host", .string(node.host.name)), ("link", .string(node.link.rawValue)),
+          ("ready", (isKnown ? .boolean(node.readiness == .ready) : nil) ?? .null),
+          ("why", .optional(node.readiness.reason)), ("endpoints", .strings(node.endpoints)),
+          ("notMembers", .strings(node.strangers)), ("unknownMembers", .strings(node.unknownMembers)),
+          ("ca", .string(node.trust.rawValue)),
+          ("certificateDays", days(of: node).map { .integer(Int($0)) } ?? .null),
+        ])
     }
   }
 }

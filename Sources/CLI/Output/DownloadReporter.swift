@@ -1,4 +1,4 @@
-internal import QuorateCore
+internal import QuorateBundle
 internal import QuorateProvisioning
 internal import Synchronization
 

@@ -1,4 +1,4 @@
-internal import QuorateCore
+internal import QuorateBundle
 internal import Synchronization
 
 /// Tells what happens in a run, as it happens: a calm line a host and step, or one object a line.
@@ -6,6 +6,8 @@ final class EventReporter: Sendable {
   private let console: Console
   private let journal: Journal?
   private let isVerbose: Bool
+  private let showsDifferences: Bool
+  private let downloads: DownloadReporter
   /// The control plane's nodes: no member runs there.
   private let nodes: Set<String>
   private let state = Mutex(State())
@@ -29,11 +31,40 @@ final class EventReporter: Sendable {
   /// - Parameters:
   ///   - isVerbose: Whether plugins' detailed notes are shown too.
   ///   - nodes: The names of the control plane's nodes.
-  init(console: Console, journal: Journal?, isVerbose: Bool = false, nodes: Set<String> = []) {
+  init(
+    console: Console, journal: Journal?, isVerbose: Bool = false, showsDifferences: Bool = false,
+    nodes: Set<String> = []
+  ) {
     self.console = console
     self.journal = journal
     self.isVerbose = isVerbose
+    self.showsDifferences = showsDifferences
     self.nodes = nodes
+    downloads = DownloadReporter(console: console, journal: journal)
+  }
+
+  /// Takes an event of the library.
+  @Sendable func report(_ event: ClusterEvent) {
+    switch event.content {
+    case .run(let event): return report(event)
+    case .plugin(let note): return tell(note)
+    case .download(let event): return downloads.report(event)
+    case .planned(let plan):
+      follow(plan)
+      if !plan.isEmpty || console.format == .json { show(plan, withDifferences: showsDifferences) }
+    case .differing(let plan): show(plan, withDifferences: true)
+    case .diagnostics(let diagnostics): ProblemReport(console: console).report(diagnostics)
+    case .step(let text): console.progress("\(console.arrow) \(text)")
+    case .note(let text, let host): console.progress(host.map { line($0, text, nil) } ?? text)
+    case .configurationChanged(let change) where console.format == .json:
+      console.object("configuration-changed", change.subject.fields)
+    case .configurationChanged(let change): console.progress(change.sentence)
+    }
+    finish()
+  }
+
+  private func show(_ plan: Plan, withDifferences: Bool) {
+    PlanOutput(console: console, showsDifferences: withDifferences, showsEachHost: isVerbose, total: "plan").show(plan)
   }
 
   /// Takes the plan that is carried out from here on.
@@ -53,7 +84,7 @@ final class EventReporter: Sendable {
   }
 
   /// Takes a plugin's message for people; the journal has only what is shown.
-  func tell(_ note: PluginNote) {
+  private func tell(_ note: PluginNote) {
     guard isVerbose || note.level.isForEverybody else { return }
     journal?.record(note.json)
     if console.format == .json {
@@ -79,13 +110,13 @@ final class EventReporter: Sendable {
     guard console.isLive else { return }
     state.withLock { state in
       switch event {
-      case .surveyStarted(let hosts): for host in hosts { state.waiting[host] = Environment.now() }
+      case .surveyStarted(let hosts): for host in hosts { state.waiting[host] = ThisMachine.now() }
       case .hostStarted(let stage, let host):
         state.stage = stage
-        state.waiting[host] = Environment.now()
+        state.waiting[host] = ThisMachine.now()
       case .imagesSent(let host, let sent, let total):
         state.sent[host] = total > 0 ? Int(Double(sent) / Double(total) * 100) : 100
-        state.waiting[host] = state.waiting[host] ?? Environment.now()
+        state.waiting[host] = state.waiting[host] ?? ThisMachine.now()
       case .imagesLoaded(let host, _):
         state.sent[host] = nil
         state.waiting[host] = nil
@@ -94,7 +125,7 @@ final class EventReporter: Sendable {
         state.sent[host] = sent < total ? Int(Double(sent) / Double(total) * 100) : nil
       case .snapshotReceived(let host, let received, let total):
         state.received = received < total ? "\(host) \(Int(Double(received) / Double(total) * 100)) %" : nil
-        state.waiting[host] = received < total ? state.waiting[host] ?? Environment.now() : nil
+        state.waiting[host] = received < total ? state.waiting[host] ?? ThisMachine.now() : nil
       case .surveyed(let host, _), .surveyFailed(let host, _), .hostFinished(_, let host, _, _),
         .hostFailed(_, let host, _):
         state.waiting[host] = nil
@@ -116,25 +147,25 @@ final class EventReporter: Sendable {
     let (waiting, stage, sent, received) = state.withLock { ($0.waiting, $0.stage, $0.sent, $0.received) }
     guard let since = waiting.values.min() else { return }
     if let received {
-      console.transient("    snapshot: \(received)  \((Environment.now() - since).secondsText)")
+      console.transient("    snapshot: \(received)  \((ThisMachine.now() - since).secondsText)")
       return
     }
     guard sent.isEmpty else {
       let shares = sent.sorted { $0.key < $1.key }.map { "\($0.key) \($0.value) %" }.joined(separator: ", ")
       console.transient(
-        "    \(stage == nil ? "images" : "programs"): \(shares)  \((Environment.now() - since).secondsText)")
+        "    \(stage == nil ? "images" : "programs"): \(shares)  \((ThisMachine.now() - since).secondsText)")
       return
     }
     let what = stage.map { $0.rawValue } ?? "survey"
     console.transient(
-      "    \(what): \(waiting.keys.sorted().joined(separator: ", "))  \((Environment.now() - since).secondsText)")
+      "    \(what): \(waiting.keys.sorted().joined(separator: ", "))  \((ThisMachine.now() - since).secondsText)")
   }
 
   /// The lines that report an event.
   func lines(for event: RunEvent) -> [String] {
     switch event {
     case .surveyStarted(let hosts) where hosts.isEmpty: []
-    case .surveyStarted(let hosts): ["\(arrow) Survey \(hosts.count == 1 ? "1 host" : "\(hosts.count) hosts")"]
+    case .surveyStarted(let hosts): ["\(console.arrow) Survey \(hosts.count == 1 ? "1 host" : "\(hosts.count) hosts")"]
     case .surveyed(let host, let seconds): [line(host, "surveyed", seconds)]
     case .surveyFailed(let host, let why): [line(host, console.styled("cannot be surveyed: \(why)", .red), nil)]
     // What is awaited is reported at the end, with what to do.
@@ -144,7 +175,7 @@ final class EventReporter: Sendable {
     case .programsSent(let host, 0, let total): [line(host, "gets the programs (\(total.sizeText))", nil)]
     case .programsSent: []
     case .imagesLoaded(let host, let seconds): [line(host, "images loaded", seconds)]
-    case .stageStarted(let stage): ["\(arrow) \(words(of: stage).title)"]
+    case .stageStarted(let stage): ["\(console.arrow) \(words(of: stage).title)"]
     case .certificatesIssued(0, _): []
     case .certificatesIssued(let count, let seconds):
       [line("", count == 1 ? "1 certificate issued" : "\(count) certificates issued", seconds)]
@@ -156,7 +187,7 @@ final class EventReporter: Sendable {
     case .commandOutput(_, let host, let command, let output):
       [line(host, "\(command):", nil)]
         + output.split(whereSeparator: \.isNewline).map { "    \("".padded(to: 10)) | \($0)" }
-    case .stopRequested: ["\(arrow) Stopping when the current step has ended"]
+    case .stopRequested: ["\(console.arrow) Stopping when the current step has ended"]
     case .etcdChanged(_, let host, let what, let seconds): [line(host, what, seconds)]
     case .catchingUp(let host, let applied, let all): catchingUp(host, applied, all)
     case .leaderStays(_, let host, let why): [line(host, console.styled("still leads: \(why)", .yellow), nil)]
@@ -196,8 +227,6 @@ final class EventReporter: Sendable {
     return isNew ? [line(host, "has \(percent) % of the leader's log", nil)] : []
   }
 
-  private var arrow: String { console.styled("==>", .bold) }
-
   private func line(_ host: String, _ text: String, _ seconds: Double?) -> String {
     "    \(host.padded(to: 10)) \(text.padded(to: 44))\(seconds.map { " " + $0.secondsText } ?? "")".trimmedRight
   }
@@ -223,87 +252,5 @@ extension String {
     var text = Substring(self)
     while text.last == " " { text.removeLast() }
     return String(text)
-  }
-}
-
-extension RunEvent {
-  /// The event as an object of `--output json` and of the journal.
-  var json: JSONLine {
-    switch self {
-    case .surveyStarted(let hosts): JSONLine("survey-started", [("hosts", .strings(hosts))])
-    case .surveyed(let host, let seconds):
-      JSONLine("surveyed", [("host", .string(host)), ("seconds", .number(seconds))])
-    case .surveyFailed(let host, let why): JSONLine("survey-failed", [("host", .string(host)), ("why", .string(why))])
-    case .locked(let seconds): JSONLine("locked", [("seconds", .number(seconds))])
-    case .stageStarted(let stage): JSONLine("stage-started", [("stage", .string(stage.rawValue))])
-    case .certificatesIssued(let count, let seconds):
-      JSONLine("certificates-issued", [("count", .integer(count)), ("seconds", .number(seconds))])
-    case .certificatePending(let host, let role, let awaiting):
-      JSONLine(
-        "certificate-pending",
-        [("host", .string(host)), ("role", .string(role.rawValue)), ("awaiting", .string(awaiting))])
-    case .hostStarted(let stage, let host):
-      JSONLine("host-started", [("stage", .string(stage.rawValue)), ("host", .string(host))])
-    case .hostFinished(let stage, let host, let steps, let seconds):
-      JSONLine(
-        "host-finished",
-        [
-          ("stage", .string(stage.rawValue)), ("host", .string(host)), ("steps", .integer(steps)),
-          ("seconds", .number(seconds)),
-        ])
-    case .hostFailed(let stage, let host, let why):
-      JSONLine("host-failed", [("stage", .string(stage.rawValue)), ("host", .string(host)), ("why", .string(why))])
-    case .gate(let host, let isOpen, let reasons):
-      JSONLine("gate", [("host", .string(host)), ("open", .boolean(isOpen)), ("reasons", .strings(reasons))])
-    case .commandOutput(let stage, let host, let command, let output):
-      JSONLine(
-        "output",
-        [
-          ("stage", .string(stage.rawValue)), ("host", .string(host)), ("command", .string(command)),
-          ("output", .string(output)),
-        ])
-    case .stageFinished(let stage, let seconds, let outcome):
-      JSONLine(
-        "stage-finished",
-        [("stage", .string(stage.rawValue)), ("seconds", .number(seconds)), ("outcome", .string(outcome))])
-    case .imagesSent(let host, let sent, let total):
-      JSONLine("images-sent", [("host", .string(host)), ("sent", .integer(sent)), ("total", .integer(total))])
-    case .imagesLoaded(let host, let seconds):
-      JSONLine("images-loaded", [("host", .string(host)), ("seconds", .number(seconds))])
-    case .programsSent(let host, let sent, let total):
-      JSONLine("programs-sent", [("host", .string(host)), ("sent", .integer(sent)), ("total", .integer(total))])
-    case .stopRequested: JSONLine("stop-requested")
-    case .etcdChanged(let stage, let host, let what, let seconds):
-      JSONLine(
-        "etcd-changed",
-        [
-          ("stage", .string(stage.rawValue)), ("host", .string(host)), ("what", .string(what)),
-          ("seconds", .number(seconds)),
-        ])
-    case .catchingUp(let host, let applied, let all):
-      JSONLine(
-        "catching-up", [("host", .string(host)), ("applied", .integer(Int(applied))), ("of", .integer(Int(all)))])
-    case .leaderStays(let stage, let host, let why):
-      JSONLine("leader-stays", [("stage", .string(stage.rawValue)), ("host", .string(host)), ("why", .string(why))])
-    case .snapshotReceived(let host, let received, let total):
-      JSONLine(
-        "snapshot-received",
-        [("host", .string(host)), ("received", .integer(Int(received))), ("total", .integer(Int(total)))])
-    case .takingBack(let stage, let host, let why):
-      JSONLine(
-        "taking-back", [("stage", .string(stage.rawValue)), ("host", .string(host)), ("why", .string(why))])
-    case .lastMember(let stage, let host):
-      JSONLine("last-member", [("stage", .string(stage.rawValue)), ("host", .string(host))])
-    case .snapshotSent(let host, let bytes, let seconds):
-      JSONLine(
-        "snapshot-sent", [("host", .string(host)), ("bytes", .integer(Int(bytes))), ("seconds", .number(seconds))])
-    case .snapshotKept(let host, let path, let revision, let sha256):
-      JSONLine(
-        "snapshot-kept",
-        [
-          ("host", .string(host)), ("file", .string(path)), ("revision", .integer(Int(revision))),
-          ("sha256", .string(sha256)),
-        ])
-    }
   }
 }

@@ -1,5 +1,5 @@
 internal import ArgumentParser
-internal import QuorateCore
+internal import QuorateBundle
 
 /// The exit statuses a script can rely on (64 and above as in sysexits.h).
 enum ExitStatus: Int32, CaseIterable {
@@ -23,20 +23,26 @@ enum ExitStatus: Int32, CaseIterable {
     }
   }
 
-  /// The status that says most of several failures.
-  init(of codes: [String]) {
-    let statuses = codes.map { ExitStatus(about: Finding.Subject(code: $0)) }
-    self = [.waiting, .configuration, .usage, .unreachable].first(where: statuses.contains) ?? .failed
+  init(_ cause: ClusterProblem.Cause) {
+    self =
+      switch cause {
+      case .waiting: .waiting
+      case .configuration: .configuration
+      case .usage: .usage
+      case .unreachable: .unreachable
+      case .interrupted: .interrupted
+      case .notApproved, .failed: .failed
+      }
   }
 
-  private init(about subject: Finding.Subject) {
-    self =
-      switch subject {
-      case .lock, .pendingCertificate: .waiting
-      case .configuration, .plugin: .configuration
-      case .usage: .usage
-      case .connection(.unreachable): .unreachable
-      default: .failed
-      }
+  /// The status that says most about several failures.
+  init(of failures: [RunFailure]) { self.init(ClusterProblem.Cause(of: failures.map(\.subject))) }
+
+  /// Likewise, about the errors among findings.
+  init(ofErrorsIn findings: [Finding]) { self.init(ClusterProblem(.unchanged, findings).cause) }
+
+  /// - Throws: The status for failures, if there are any. They were printed already.
+  static func check(_ failures: [RunFailure]) throws {
+    if !failures.isEmpty { throw ExitStatus(of: failures).code }
   }
 }

@@ -1,24 +1,21 @@
-internal import QuorateCore
+internal import QuorateBundle
 
 /// A cluster, its members and its backups as metrics.
 ///
 /// Their names end with the unit, in seconds and bytes (https://prometheus.io/docs/practices/naming). There are times
 /// instead of ages, because an age would stay young if the file were no longer written.
 struct HealthMetrics {
-  let cluster: String
-  /// Whether nothing is wrong with the cluster, apart from its backups.
-  let isHealthy: Bool
-  let health: ClusterHealth
-  let observation: ClusterObservation
-  let backups: BackupText
-  var controlPlane: ControlPlane?
+  let report: ClusterReport
+
+  private var health: ClusterHealth { report.health }
+  private var backups: BackupStatus { report.backups }
 
   /// The file: each metric with its help and type, once.
   var text: String { (ofCluster + ofMembers + ofNodes + ofBackups).joined() }
 
   private var ofCluster: [String] {
     [
-      single("quorate_cluster_healthy", "Whether nothing is wrong with the cluster.", isHealthy ? 1 : 0),
+      single("quorate_cluster_healthy", "Whether nothing is wrong with the cluster.", report.isHealthy ? 1 : 0),
       single("quorate_cluster_quorum", "Whether enough members serve.", health.hasQuorum ? 1 : 0),
       single("quorate_cluster_voters", "How many members have a vote.", health.voters),
       single("quorate_cluster_healthy_voters", "How many of them can serve.", health.healthyVoters),
@@ -43,7 +40,7 @@ struct HealthMetrics {
 
   /// A node that could not be looked at has no sample.
   private var ofNodes: [String] {
-    let nodes = (controlPlane?.nodes ?? []).filter {
+    let nodes = (report.controlPlane?.nodes ?? []).filter {
       $0.link != .none && ($0.readiness == .ready || $0.readiness.isDown)
     }
     return [
@@ -84,14 +81,14 @@ struct HealthMetrics {
     ]
   }
 
-  private var labels: [(String, String)] { [("cluster", cluster)] }
+  private var labels: [(String, String)] { [("cluster", report.name)] }
 
   private func single(_ name: String, _ help: String, _ value: Int?) -> String {
     PrometheusText.gauge(name, help, value.map { [(labels, "\($0)")] } ?? [])
   }
 
   private func each(_ name: String, _ help: String, _ value: (MemberObservation) -> Int?) -> String {
-    let samples = observation.members.compactMap { member -> PrometheusText.Sample? in
+    let samples = report.members.map(\.observation).compactMap { member -> PrometheusText.Sample? in
       value(member).map { (labels + [("host", member.host)], "\($0)") }
     }
     return PrometheusText.gauge(name, help, samples)

@@ -1,4 +1,4 @@
-internal import QuorateCore
+internal import QuorateBundle
 
 /// One object of `--output json`: `type` first, then what there is to say. Unknown keys are to be ignored by readers.
 struct JSONLine {

@@ -1,4 +1,4 @@
-internal import QuorateCore
+internal import QuorateBundle
 
 /// Hosts to which a plan does the same. They are shown together.
 ///

@@ -1,4 +1,4 @@
-internal import QuorateCore
+internal import QuorateBundle
 
 /// A plan for a reader: host by host, stage by stage, a line each, with why. Hosts that get the same are shown together.
 struct PlanText {
@@ -26,7 +26,7 @@ struct PlanText {
   }
 
   /// The width of the column with the stages' names. A command of the user's does not widen it.
-  private var labelWidth: Int { max(10, plan.stages.filter { $0.command == nil }.map(\.id.rawValue.count).max() ?? 0) }
+  var labelWidth: Int { max(10, plan.stages.filter { $0.command == nil }.map(\.id.rawValue.count).max() ?? 0) }
 
   /// The changes in one place, or in several that get the same.
   private func lines(for entries: [PlanGroup.Entry], hosts count: Int) -> [String] {
@@ -101,8 +101,9 @@ struct PlanText {
         ? ", as the configuration says; Kubernetes \(kubernetes)"
         : ", as in kubeadm \(kubernetes)"
       : "; Kubernetes v\(kubernetes), according to kubeadm on the hosts"
-    return
-      "\(console.styled(spec.name, .bold)): \(hosts), etcd \(etcd.map { "\($0)" } ?? "?")\(version); token \(plan.token)"
+    // The token is decided by the plan that follows.
+    let token = plan.onlyInstalls ? "" : "; token \(plan.token)"
+    return "\(console.styled(spec.name, .bold)): \(hosts), etcd \(etcd.map { "\($0)" } ?? "?")\(version)\(token)"
   }
 
   private var stageLines: [String] {
@@ -128,27 +129,15 @@ struct PlanText {
     }
   }
 
-  /// The text about a plan with nothing to do.
-  static func nothingToDo(_ plan: Plan) -> String {
-    let isPart = !plan.leftOut.isEmpty
-    return plan.goal.nothingToDo(in: plan.spec.name, isPart: isPart) + (isPart ? " " + leftOutText(plan) : "")
-  }
-
-  /// `Left out: hardening on infra0, infra1 (--skip hardening).`
-  static func leftOutText(_ plan: Plan) -> String {
-    let parts = plan.leftOut.map { "\($0.id.rawValue) on \($0.hosts.joined(separator: ", ")) (\($0.why))" }
-    return parts.isEmpty ? "" : "Left out: \(parts.joined(separator: "; "))."
-  }
-
   /// `Plan: 22 to add, 1 to change, 3 of 3 hosts.`
   var summary: String {
-    guard !plan.isEmpty else { return Self.nothingToDo(plan) }
+    guard !plan.isEmpty else { return plan.nothingToDoText }
     let counts = PlanCounts(plan)
     return
       "Plan: \(counts.additions) to add, \(counts.changes) to change, "
       + (counts.removals == 0 ? "" : "\(counts.removals) to remove, ") + "\(counts.certificatesText) to issue, "
       + "on \(counts.hosts) of \(plan.hosts.count) \(plan.hosts.count == 1 ? "host" : "hosts")."
-      + (plan.leftOut.isEmpty ? "" : "\n" + Self.leftOutText(plan))
+      + (plan.leftOut.isEmpty ? "" : "\n" + plan.leftOutText)
   }
 
   private func lines(for step: Step, _ stage: Stage, _ wording: HostWording) -> [String] {
@@ -224,52 +213,4 @@ private struct HostWording {
   func listener(_ endpoint: NetworkEndpoint) -> String {
     isShared && endpoint.address == host?.address ? "port \(endpoint.port)" : "\(endpoint)"
   }
-}
-
-/// How much a plan does.
-struct PlanCounts {
-  var additions = 0
-  var changes = 0
-  var removals = 0
-  var certificates = 0
-  var hosts = 0
-
-  /// `55 added, 9 changed, 12 certificates issued.`; removals are mentioned only if there were any.
-  var doneText: String {
-    "\(additions) added, \(changes) changed, " + (removals == 0 ? "" : "\(removals) removed, ")
-      + "\(certificatesText) issued."
-  }
-
-  /// `1 certificate`, `12 certificates`.
-  var certificatesText: String { certificates == 1 ? "1 certificate" : "\(certificates) certificates" }
-
-  init(_ plan: Plan) {
-    var touched: Set<String> = []
-    // Two stages that need the same folder both make sure of it.
-    var folders: Set<String> = []
-    for stage in plan.stages {
-      certificates += stage.certificates.count
-      for host in stage.hosts {
-        if stage.command?.place != .here { touched.insert(host.host) }
-        for step in host.steps {
-          switch step {
-          case .makeFolder(let path, _, _): additions += folders.insert("\(host.host) \(path)").inserted ? 1 : 0
-          case .write(let change): if change.isAddition { additions += 1 } else { changes += 1 }
-          case .setAttributes, .resumeStaged: changes += 1
-          case .discardStaged, .remove: removals += 1
-          case .etcd(.putBack(let keys)): additions += keys.count
-          // The steps after it are counted.
-          case .install: break
-          case .execute, .run, .runHere, .awaitHealth, .awaitServed, .awaitTrust, .etcd, .receive: break
-          }
-        }
-      }
-    }
-    hosts = touched.count
-  }
-}
-
-extension String {
-  /// The text, filled with spaces up to a width.
-  func padded(to width: Int) -> String { self + String(repeating: " ", count: max(0, width - count)) }
 }

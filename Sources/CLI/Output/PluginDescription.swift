@@ -1,5 +1,5 @@
 internal import QuorateConfiguration
-internal import QuorateCore
+internal import QuorateBundle
 internal import QuoratePluginDirectory
 internal import QuoratePluginHost
 

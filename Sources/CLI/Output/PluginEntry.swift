@@ -1,5 +1,4 @@
 internal import QuorateBundle
-internal import QuorateCore
 internal import QuoratePluginDirectory
 
 /// A plugin as one of its kinds, in a list.
@@ -79,7 +78,9 @@ struct PluginEntry {
     fix = errors.count == 1 ? errors[0].fix : "quorate plugins doctor\(arguments) says what to do about each"
   }
 
-  var text: String {
+  /// - Parameter isNarrow: Whether the summary gets a line of its own.
+  func text(isNarrow: Bool = false) -> String {
+    let summary = isNarrow ? "\n" + "    \(summary)".wrapped(to: 80, hanging: 4) : summary
     var lines = [
       "\((kind?.rawValue ?? "-").padded(to: 15)) \(name.padded(to: 16)) \(version.padded(to: 8)) "
         + "\(isolation.padded(to: 10)) \(state.rawValue.padded(to: 11)) \(summary)"

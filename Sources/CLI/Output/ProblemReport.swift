@@ -1,25 +1,41 @@
-internal import QuorateCore
-internal import Synchronization
+internal import ArgumentParser
+internal import QuorateBundle
 
 /// How errors and findings are shown: what, why, the present state, and the fix.
 struct ProblemReport {
   let console: Console
 
+  /// What ended a call of the library.
+  ///
+  /// - Returns: The status to end with.
+  func report(_ problem: ClusterProblem) -> ExitCode {
+    problem.diagnostics.forEach(report)
+    return ExitStatus(problem.cause).code
+  }
+
+  func report(_ diagnostics: Diagnostics) {
+    let failures = diagnostics.failures
+    report(diagnostics.findings, now: failures.isEmpty ? diagnostics.now : "")
+    for (index, failure) in failures.enumerated() {
+      // Once, with the last: it is the same for all. Programs find it with each.
+      let isLast = index == failures.count - 1 || console.format == .json
+      report(failure, now: isLast ? diagnostics.now : "", place: diagnostics.positions[failure]?.description)
+    }
+  }
+
   /// A failure of a run.
   func report(_ failure: RunFailure, now: String, place: String? = nil) {
     var failure = failure
-    failure.fix = completed(failure.fix)
-    let now = completed(now)
+    failure.fix = console.completed(failure.fix)
+    let now = console.completed(now)
     if console.format == .json {
-      console.result(
-        JSONLine(
-          "diagnostic",
-          [
-            ("severity", .string("error")), ("code", .string(failure.code)), ("host", .optional(failure.host)),
-            ("stage", .optional(failure.stage?.rawValue)), ("what", .string(failure.what)),
-            ("why", .string(failure.why)), ("now", .string(now)), ("fix", .string(failure.fix)),
-          ]
-        ).text)
+      console.object(
+        "diagnostic",
+        [
+          ("severity", .string("error")), ("code", .string(failure.code)), ("host", .optional(failure.host)),
+          ("stage", .optional(failure.stage?.rawValue)), ("what", .string(failure.what)),
+          ("why", .string(failure.why)), ("now", .string(now)), ("fix", .string(failure.fix)),
+        ])
     }
     tell("error", .red, failure.what, failure.why, now, failure.fix, place)
   }
@@ -27,8 +43,8 @@ struct ProblemReport {
   /// A finding of the configuration or of the survey.
   func report(_ finding: Finding, now: String = "") {
     var finding = finding
-    finding.fix = completed(finding.fix)
-    let now = completed(now)
+    finding.fix = console.completed(finding.fix)
+    let now = console.completed(now)
     if console.format == .json { console.result(finding.json.text) }
     let style: Console.Style = finding.severity == .error ? .red : .yellow
     let what = finding.host.map { finding.what.names($0) ? finding.what : "\($0): \(finding.what)" } ?? finding.what
@@ -37,7 +53,7 @@ struct ProblemReport {
 
   /// Shows findings in order. For people, the same finding about several hosts is shown once, with the hosts' names.
   ///
-  /// - Parameter now: The state the world was left in, told with the last error.
+  /// - Parameter now: The state that things are in, told with the last error.
   func report(_ findings: [Finding], now: String = "") {
     guard console.format == .text else {
       for finding in findings { report(finding) }
@@ -66,11 +82,6 @@ struct ProblemReport {
     }
   }
 
-  /// A text whose commands take the configuration of this run.
-  func completed(_ text: String) -> String {
-    NamedCommands.completed(text, with: console.configurationArguments.withLock(\.self))
-  }
-
   /// `infra0, infra1, infra2`, and a count of those that do not fit on the line.
   private static func list(_ hosts: [String]) -> String {
     hosts.count <= 9
@@ -81,10 +92,11 @@ struct ProblemReport {
     _ word: String, _ style: Console.Style, _ what: String, _ why: String, _ now: String, _ fix: String,
     _ place: String?
   ) {
-    console.complaint("\(place.map { "\($0): " } ?? "")\(console.styled(word + ":", style)) \(what)")
+    console.complaint("\(place.map { "\($0): " } ?? "")\(console.styled(word + ":", style)) \(what)", hanging: 2)
     for (label, text) in [("why", why), ("now", now), ("fix", fix)] where !text.isEmpty {
       let lines = text.split(separator: "\n").map(String.init)
-      console.complaint("  \(label): \(lines.joined(separator: "\n       "))")
+      // A fix may be a command, which must stay one line.
+      console.complaint("  \(label): \(lines.joined(separator: "\n       "))", hanging: label == "fix" ? nil : 7)
     }
   }
 }

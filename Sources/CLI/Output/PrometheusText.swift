@@ -1,4 +1,4 @@
-internal import QuorateCore
+internal import QuorateBundle
 
 /// Metrics for node_exporter's textfile collector.
 ///

@@ -1,5 +1,5 @@
 internal import QuorateBackups
-internal import QuorateCore
+internal import QuorateBundle
 
 /// What differs between two snapshots, for a reader or as objects.
 struct SnapshotDifferenceText {

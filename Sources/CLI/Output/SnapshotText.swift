@@ -1,4 +1,4 @@
-internal import QuorateCore
+internal import QuorateBundle
 
 /// Snapshots for a reader, or as objects.
 struct SnapshotText {
@@ -7,7 +7,7 @@ struct SnapshotText {
   /// What was taken, and where it is.
   func show(_ record: SnapshotRecord, path: String) {
     guard console.format == .text else {
-      console.result(JSONLine("snapshot", [("file", .string(path))] + Self.fields(record)).text)
+      console.object("snapshot", [("file", .string(path))] + Self.fields(record))
       return
     }
     console.result("  \(path)")
@@ -22,18 +22,15 @@ struct SnapshotText {
   /// That a snapshot was taken, as the last words.
   func finish(seconds: Double) {
     guard console.format == .text else {
-      console.result(JSONLine("summary", [("outcome", .string("done")), ("seconds", .number(seconds))]).text)
+      console.object("summary", [("outcome", .string("done")), ("seconds", .number(seconds))])
       return
     }
-    console.progress(
-      "\(console.styled("==>", .bold)) Finished in \(seconds.secondsText). The snapshot is complete, and its checksum "
-        + "is correct."
-    )
+    console.finished(in: seconds, "The snapshot is complete, and its checksum is correct.")
   }
 
   /// A line of the list. Programs get what has no record, or only a record, as another type.
-  func show(_ snapshot: ListedSnapshot) {
-    let record = snapshot.exists ? snapshot.entry?.record : nil
+  func show(_ snapshot: StoredSnapshot) {
+    let record = snapshot.record
     guard console.format == .text else {
       let fields = (record.map(Self.fields) ?? []) + Self.fields(snapshot.standing)
       console.result(
@@ -43,7 +40,7 @@ struct SnapshotText {
       return
     }
     let facts = record.map { "\($0.takenAt), revision \($0.contents.revision), \(Int($0.storedBytes).sizeText), " }
-    console.result("  \(snapshot.address)  \(facts ?? "")\(snapshot.standing.text)")
+    console.result("  \(snapshot.address)  \(facts ?? "")\(snapshot.standing.text)", hanging: 4)
   }
 
   /// A snapshot's content.
@@ -62,17 +59,15 @@ struct SnapshotText {
   func show(_ proof: SnapshotProof, of title: String, seconds: Double) {
     guard let answer = proof.answer, let restoreSeconds = proof.restoreSeconds else { return }
     guard console.format == .text else {
-      console.result(
-        JSONLine(
-          "proof",
-          [
-            ("file", .string(title)), ("triedAt", .string(proof.triedAt)),
-            ("etcdVersion", .optional(proof.etcdVersion)), ("revision", .integer(Int(answer.revision))),
-            ("keys", .integer(Int(answer.keys))), ("hash", .integer(Int(answer.hash))),
-            ("fetchSeconds", .number(proof.fetchSeconds)), ("restoreSeconds", .number(restoreSeconds)),
-          ]
-        ).text)
-      console.result(JSONLine("summary", [("outcome", .string("done")), ("seconds", .number(seconds))]).text)
+      console.object(
+        "proof",
+        [
+          ("file", .string(title)), ("triedAt", .string(proof.triedAt)),
+          ("etcdVersion", .optional(proof.etcdVersion)), ("revision", .integer(Int(answer.revision))),
+          ("keys", .integer(Int(answer.keys))), ("hash", .integer(Int(answer.hash))),
+          ("fetchSeconds", .number(proof.fetchSeconds)), ("restoreSeconds", .number(restoreSeconds)),
+        ])
+      console.object("summary", [("outcome", .string("done")), ("seconds", .number(seconds))])
       return
     }
     console.result("  \(title)")
@@ -80,8 +75,7 @@ struct SnapshotText {
       "  proven    revision \(answer.revision), \(answer.keys) keys, hash \(String(answer.hash, radix: 16))")
     console.result(
       "  took      \(proof.fetchSeconds.secondsText) to fetch, \(restoreSeconds.secondsText) to restore")
-    console.progress(
-      "\(console.styled("==>", .bold)) Finished in \(seconds.secondsText). etcd serves all that the snapshot holds.")
+    console.finished(in: seconds, "etcd serves all that the snapshot holds.")
   }
 
   static func fields(_ standing: SnapshotStanding) -> [(String, JSONLine.Value)] {

@@ -1,4 +1,4 @@
-internal import QuorateCore
+internal import QuorateBundle
 
 /// A command given as one text, split into words: spaces separate them, quotes keep their content together, and a
 /// backslash takes the next character literally. Nothing else has a meaning: no shell is involved.

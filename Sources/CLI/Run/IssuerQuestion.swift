@@ -1,6 +1,5 @@
 internal import QuorateBundle
 internal import QuorateConfiguration
-internal import QuorateCore
 internal import QuoratePKI
 internal import QuoratePluginDirectory
 
@@ -35,14 +34,12 @@ struct IssuerQuestion {
   private func ask(
     _ loaded: LoadedConfiguration, _ spec: ClusterSpec, _ existing: AuthorityMaterial?, _ running: RunningPlugins
   ) async throws(PluginError) {
-    let console = console
-    let registrations = PluginShelf.outside(of: spec, loaded, running: running) { console.tell($0, $1) }
-      .with(BundledPlugins.all)
+    let cluster = Invocation((try? ManagedCluster(loaded, nil, lookup.finder)) ?? ManagedCluster(spec), console).cluster
+    let registrations = cluster.outsidePlugins(running: running).with(cluster.plugins)
     let found = registrations.first { $0.descriptor.kind == .certIssuer && $0.descriptor.id == spec.issuer.plugin }
     guard case .certIssuer(let make)? = found?.make else { return }
-    let issuer = try make(
-      spec.issuer.settings, PluginContext(baseFolder: loaded.baseFolder, secrets: ConnectionOptions.none))
-    let now = Instant(secondsSinceEpoch: Int64(Environment.now()))
+    let issuer = try make(spec.issuer.settings, cluster.pluginContext)
+    let now = ThisMachine.moment()
     let profile = AuthorityProfile(
       commonName: "etcd-ca", commonNameIsSAN: true, keyAlgorithm: spec.certificates.keyAlgorithm, notBefore: now,
       notAfter: now.advanced(bySeconds: spec.authority.validitySeconds))

@@ -1,39 +1,47 @@
 internal import Glibc
-internal import QuorateCore
+internal import QuorateBundle
+internal import Synchronization
 
 /// The events of a run that changes something, one object on each line, in a separate file. It contains no secret,
 /// because no event does.
+///
+/// The file is made for the first event. If it cannot be written, the run goes on.
 final class Journal: Sendable {
-  /// The file.
-  let path: String
-  private let descriptor: Int32
+  private let path: String
+  private let head: JSONLine
+  private let descriptor = Mutex<Int32?>(nil)
 
-  /// Starts a journal; nil if it cannot be written, which does not stop the run.
-  init?(cluster: String, command: String, startedAt: Instant) {
-    guard let state = Environment.stateFolder else { return nil }
-    let folder = state + "/quorate/runs"
-    SnapshotFile.makeFolders(folder)
-    let stamp = startedAt.text.filter { $0 != ":" && $0 != "-" }
-    path = "\(folder)/\(stamp)-\(getpid())-\(cluster).jsonl"
-    descriptor = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_APPEND, 0o600)
-    guard descriptor >= 0 else { return nil }
-    record(
-      JSONLine(
-        "run",
-        [
-          ("format", .string("1.0")), ("quorate", .string(Product.version)), ("command", .string(command)),
-          ("cluster", .string(cluster)), ("startedAt", .string(startedAt.text)),
-          ("by", .string(Environment.whoAndWhere)),
-        ]))
+  /// The folder of all journals.
+  static var folder: String? { ThisMachine.stateFolder.map { $0 + "/quorate/runs" } }
+
+  init?(cluster: String, command: String) {
+    guard let folder = Self.folder else { return nil }
+    let startedAt = ThisMachine.moment().text
+    path = "\(folder)/\(startedAt.filter { $0 != ":" && $0 != "-" })-\(getpid())-\(cluster).jsonl"
+    head = JSONLine(
+      "run",
+      [
+        ("format", .string("1.0")), ("quorate", .string(Product.version)), ("command", .string(command)),
+        ("cluster", .string(cluster)), ("startedAt", .string(startedAt)), ("by", .string(ThisMachine.whoAndWhere)),
+      ])
   }
-
-  deinit { close(descriptor) }
 
   /// Adds a line.
   func record(_ line: JSONLine) {
-    _ = Array((line.text + "\n").utf8).withUnsafeBytes { write(descriptor, $0.baseAddress, $0.count) }
+    descriptor.withLock { descriptor in
+      let lines = (descriptor == nil ? [head] : []) + [line]
+      if descriptor == nil, let folder = Self.folder {
+        SnapshotFile.makeFolders(folder)
+        descriptor = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_APPEND, 0o600)
+      }
+      let bytes = Array(lines.map { $0.text + "\n" }.joined().utf8)
+      _ = write(descriptor ?? -1, bytes, bytes.count)
+    }
   }
 
-  /// The folder of all journals.
-  static var folder: String? { Environment.stateFolder.map { $0 + "/quorate/runs" } }
+  /// Adds the exit status, unless the command was only mistyped.
+  func end(_ status: Int32) {
+    guard status != ExitStatus.usage.rawValue || descriptor.withLock({ $0 != nil }) else { return }
+    record(JSONLine("exit", [("status", .integer(Int(status)))]))
+  }
 }

@@ -1,4 +1,4 @@
-internal import QuorateCore
+internal import QuorateBundle
 
 extension OperatorTimer {
   /// What a command does with a timer: shows it, takes it away, or tries what it will run and installs it.
@@ -45,7 +45,7 @@ extension OperatorTimer {
       if let resting { ProblemReport(console: console).report(resting) }
     } catch {
       ProblemReport(console: console).report(error, now: "no timer was installed or removed")
-      throw ExitStatus(of: [error.code]).code
+      throw ExitStatus(of: [error]).code
     }
   }
 }

@@ -1,5 +1,5 @@
 internal import Glibc
-internal import QuorateCore
+internal import QuorateBundle
 
 /// A user's own systemd ends with their last session, and their timers with it, unless lingering
 /// is enabled (loginctl(1)).

@@ -1,5 +1,5 @@
 internal import Glibc
-internal import QuorateCore
+internal import QuorateBundle
 internal import QuoratePluginDirectory
 internal import QuorateProcesses
 
@@ -45,7 +45,7 @@ struct OperatorTimer: Sendable {
     }
     self.program = program
     if isUsers {
-      guard let folder = Environment.configurationFolder else {
+      guard let folder = ThisMachine.configurationFolder else {
         throw RunFailure(code: "timer.folder", what: "there is no folder for a timer", why: "HOME is not set", fix: "")
       }
       self.folder = folder + "/systemd/user"
@@ -57,11 +57,11 @@ struct OperatorTimer: Sendable {
         code: "usage.calendar", what: "the time is not one line", why: "systemd takes one",
         fix: "see systemd.time(7); systemd-analyze calendar checks it")
     }
-    let path = environment("PATH") ?? "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
+    let path = ThisMachine.variable("PATH") ?? "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
     let variables =
       [("PATH", path)]
       + Self.variables.compactMap { key in
-        environment(key).map { (key, $0) }
+        ThisMachine.variable(key).map { (key, $0) }
       }
     // A `$` means nothing there (systemd.exec(5)), and would stay double.
     let settings = variables.map { key, value in "Environment=" + Self.quoted("\(key)=\(value)", dollar: "$") }
@@ -129,9 +129,9 @@ struct OperatorTimer: Sendable {
     fix: String = "let it log in with a key that has no passphrase, and use sudo without a password; then try again",
     isGood: (QuorateCore.ExitStatus, String) -> Bool = { status, _ in status == .exited(0) }
   ) async throws(RunFailure) {
-    let kept = (["PATH"] + Self.variables).compactMap { key in environment(key).map { "\(key)=\($0)" } }
+    let kept = (["PATH"] + Self.variables).compactMap { key in ThisMachine.variable(key).map { "\(key)=\($0)" } }
     // systemd starts a user's units in the home folder, and the system's in / (systemd.exec(5), WorkingDirectory=).
-    let (program, start) = (program, isUsers ? Environment.home ?? "/" : "/")
+    let (program, start) = (program, isUsers ? ThisMachine.homeFolder ?? "/" : "/")
     let (status, said) = try await DetachedThread.run { () throws(RunFailure) in
       try Self.run(["env", "-i"] + kept + [program] + words, in: start)
     }

@@ -1,6 +1,6 @@
 internal import Glibc
 internal import QuorateConfiguration
-internal import QuorateCore
+internal import QuorateBundle
 internal import QuorateProcesses
 
 extension ProgramAnswer {

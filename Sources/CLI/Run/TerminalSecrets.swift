@@ -1,5 +1,5 @@
 internal import Glibc
-internal import QuorateCore
+internal import QuorateBundle
 internal import Synchronization
 
 /// Passwords and passphrases, from a descriptor or asked once on the terminal, never echoed.
@@ -67,62 +67,14 @@ actor TerminalSecrets: SecretSource {
 
   /// How the terminal was before a question that is open now.
   private static let disturbed = Mutex<termios?>(nil)
+  private static let restoringAtExit = atexit { TerminalSecrets.restoreTerminal() }
+
   /// A run may end while a question is open: what is typed afterwards must be visible again.
-  private static let restoring: Void = {
-    atexit {
-      guard var saved = TerminalSecrets.disturbed.withLock({ $0 }) else { return }
-      let terminal = open("/dev/tty", O_RDWR | O_CLOEXEC | O_NOCTTY)
-      guard terminal >= 0 else { return }
-      tcsetattr(terminal, TCSANOW, &saved)
-    }
-  }()
-
-  /// If a signal ends the process while a question is open, the terminal is restored first. Existing and later signal
-  /// handlers keep working.
-  private struct SignalGuard {
-    /// A terminal that does not show what is typed, and its earlier state.
-    private struct Silenced {
-      var terminal: Int32
-      var saved: termios
-    }
-
-    private static let signals = [SIGINT, SIGTERM, SIGHUP]
-    /// The description of the open question's terminal; 0: no question is open. A handler may still read it after the
-    /// question, so that memory is neither written again nor freed. A run asks only a few questions.
-    private static let silenced = Atomic<UInt>(0)
-    /// Uses what a handler may (signal-safety(7)).
-    private static let handler: @convention(c) (Int32) -> Void = { number in
-      let address = SignalGuard.silenced.load(ordering: .sequentiallyConsistent)
-      if var silenced = UnsafePointer<Silenced>(bitPattern: address)?.pointee,
-        // Who is in the background would be stopped by this, and not end.
-        tcgetpgrp(silenced.terminal) == getpgrp()
-      {
-        tcsetattr(silenced.terminal, TCSANOW, &silenced.saved)
-      }
-      signal(number, SIG_DFL)
-      raise(number)
-    }
-
-    private let guarded: [Int32]
-
-    init(_ terminal: Int32, _ saved: termios) {
-      let silenced = UnsafeMutablePointer<Silenced>.allocate(capacity: 1)
-      silenced.initialize(to: Silenced(terminal: terminal, saved: saved))
-      Self.silenced.store(UInt(bitPattern: silenced), ordering: .sequentiallyConsistent)
-      guarded = Self.signals.filter { number in
-        guard let other = signal(number, Self.handler) else { return true }
-        signal(number, other)
-        return false
-      }
-    }
-
-    func end() {
-      for number in guarded {
-        let present = signal(number, SIG_DFL)
-        if unsafeBitCast(present, to: Int.self) != unsafeBitCast(Self.handler, to: Int.self) { signal(number, present) }
-      }
-      Self.silenced.store(0, ordering: .sequentiallyConsistent)
-    }
+  @Sendable private static func restoreTerminal() {
+    guard var saved = disturbed.withLock({ $0 }) else { return }
+    let terminal = open("/dev/tty", O_RDWR | O_CLOEXEC | O_NOCTTY)
+    // In the background, this would stop the program instead.
+    if terminal >= 0, tcgetpgrp(terminal) == getpgrp() { tcsetattr(terminal, TCSANOW, &saved) }
   }
 
   private static func ask(_ prompt: String) -> SecretBytes? {
@@ -134,13 +86,13 @@ actor TerminalSecrets: SecretSource {
     var silent = saved
     silent.c_lflag &= ~tcflag_t(ECHO)
     silent.c_lflag |= tcflag_t(ECHONL)
-    _ = restoring
+    _ = restoringAtExit
     disturbed.withLock { $0 = saved }
-    let signals = SignalGuard(terminal, saved)
+    let endGuard = Signals.beforeEnding(restoreTerminal)
     tcsetattr(terminal, TCSAFLUSH, &silent)
     defer {
       tcsetattr(terminal, TCSAFLUSH, &saved)
-      signals.end()
+      endGuard()
       disturbed.withLock { $0 = nil }
     }
     _ = Array(prompt.utf8).withUnsafeBytes { write(terminal, $0.baseAddress, $0.count) }

@@ -1,5 +1,5 @@
 internal import Glibc
-internal import QuorateCore
+internal import QuorateBundle
 internal import QuoratePluginDirectory
 internal import QuoratePluginHost
 internal import QuoratePluginTrial

@@ -17,7 +17,7 @@ struct StarterText {
       ?? "# kubernetesVersion: \(newest)   # not set: your hosts' kubeadm decides"
     let origin = inventory.map { "# The hosts are those of \(oneLine($0.source)).\n" } ?? ""
     return origin + """
-      # An etcd cluster for Kubernetes.   Check it: quorate validate   Look ahead: quorate plan   \(verb): quorate apply
+      # An etcd cluster for Kubernetes. \(verb): quorate apply\(adoption == nil ? " --install" : ""). It shows its plan, and asks.
       # All keys are described in docs/configuration.md; `quorate schema` prints a JSON Schema for your editor.
       apiVersion: \(ConfigurationSchema.apiVersion)
       kind: EtcdCluster

@@ -37,6 +37,10 @@ package struct OperationTraits: Sendable, Hashable {
   package var goesHostByHost = false
   /// Whether it discards acknowledged writes: the user is asked for the cluster's name.
   package var losesData = false
+  /// Whether it deletes members' data, and leaves nothing in its place.
+  var deletesData = false
+  /// The one member that it is about; nil: there is no such member.
+  package var member: String?
   /// Whether a plan has nothing left to do when it is made again after it was carried out. If false, the same request
   /// does the same again, and only the members' health is checked at the end.
   package var isSettled = true

@@ -74,7 +74,7 @@ public enum PlanRequest: Sendable, Codable, Hashable {
   public var goesHostByHost: Bool { traits.goesHostByHost }
 
   /// Whether it discards acknowledged writes: the user is asked for the cluster's name.
-  public var losesData: Bool { traits.losesData }
+  public var losesData: Bool { traits.losesData || traits.deletesData }
 
   /// Whether a plan has nothing left to do when it is made again after it was carried out. If false, the same request
   /// does the same again, and only the members' health is checked at the end.
@@ -87,6 +87,6 @@ public enum PlanRequest: Sendable, Codable, Hashable {
 extension ControlPlane {
   /// What is wrong with the control plane after a plan for a request was carried out.
   package func verdict(after plan: Plan, of request: PlanRequest) -> [Finding] {
-    verdict(after: plan, pointsControlPlane: request.traits.pointsControlPlane, losesData: request.losesData)
+    verdict(after: plan, pointsControlPlane: request.traits.pointsControlPlane, losesData: request.traits.losesData)
   }
 }

@@ -189,6 +189,7 @@ public actor ClusterRun {
       plan.findings += await PeerPorts(assessment: assessment).closed(beforeStarting: plan.newMembers)
     }
     let diagnoses = input.hosts.compactMap { host in host.service.diagnosis.map { (host.host.name, $0) } }
+    if request.losesData, !plan.onlyInstalls { plan.losesData = true }
     plan.diagnoses = Dictionary(diagnoses) { first, _ in first }
     return plan
   }

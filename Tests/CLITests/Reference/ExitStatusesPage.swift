@@ -1,3 +1,5 @@
+import QuorateBundle
+
 @testable import quorate
 
 /// docs/reference/exit-statuses.md. Other pages link there.
@@ -22,9 +24,11 @@ enum ExitStatusesPage {
 
   /// The codes of errors that lead to a status.
   private static func codes(with status: quorate.ExitStatus) -> String {
-    ExplanationSubject.all.flatMap(\.explanations).map(\.code).filter { quorate.ExitStatus(of: [$0]) == status }
-      .sorted()
-      .map { "`\($0)`" }.joined(separator: " or ")
+    ExplanationSubject.all.flatMap(\.explanations).map(\.code).filter {
+      quorate.ExitStatus(ofErrorsIn: [Finding(.error, code: $0, what: "")]) == status
+    }
+    .sorted()
+    .map { "`\($0)`" }.joined(separator: " or ")
   }
 
   private static let opening = """

@@ -15,7 +15,7 @@ struct ObjectInSources {
     try SourceTexts.files().filter { $0.path.hasPrefix("Sources/CLI/") }.flatMap { file in
       var objects: [ObjectInSources] = []
       var rest = file.code[...]
-      while let mark = rest.firstRange(of: "JSONLine(") {
+      while let mark = rest.firstRange(of: #/(?:JSONLine|console\.object)\((?=\s*(?:"|total))/#) {
         rest = rest[mark.upperBound...]
         var call = rest
         objects.append(ObjectInSources(file.name, &call))

@@ -12,6 +12,10 @@ extension PrintedObject.Section {
     - hosts (whole number): How many hosts are changed.
     - refused (true or false): Whether an error stands against it.
     - leftOut (list of texts): Stages that were left out.
+    - disruptedMembers (list of texts): The hosts whose running members may be stopped or restarted.
+    - changesMembers (true or false): Whether members join or leave.
+    - causesDowntime (true or false): Whether etcd may take no writes for longer than an election.
+    - losesData (true or false): Whether data is taken away that clients were told is kept.
     """
 
   /// Plans, and their results.

@@ -66,7 +66,7 @@ extension OnTheLab {
         """#)
       let killed = try await someone.quorate("certs", "renew", "server", "--yes")
       #expect(killed.status == 1, "\(killed.everything)")
-      #expect(killed.errorOutput.contains("stopped within its steps: infra1"), "\(killed.everything)")
+      #expect(killed.errorOutput.contains("failed partway on infra1"), "\(killed.everything)")
       try await Lab.hosts[1].shell("rm /usr/local/sbin/mv")
       let check = try await someone.quorate("certs", "check")
       #expect(check.errorOutput.contains("infra1: the server certificate does not match its key"))

@@ -38,7 +38,7 @@ struct Defragment: Operation {
 
 extension PlanRequest {
   /// Like ``defragment(_:compacting:)``, but the size of a database does not decide whether its member is stopped.
-  package static func defragmenting(_ hosts: [String], compacting: Bool, offline: Bool) -> PlanRequest {
+  public static func defragmenting(_ hosts: [String], compacting: Bool, offline: Bool) -> PlanRequest {
     .other(OperationRequest(Defragment(hosts: hosts, compacting: compacting, isOffline: offline)))
   }
 }

@@ -6,6 +6,7 @@ extension RebuildRequest: Operation {
     var traits = MemberChange.traits
     traits.comparesHashes = true
     traits.rebuilding = self
+    traits.member = host
     return traits
   }
 

@@ -9,7 +9,8 @@ struct PauseMember: Operation {
 
   var traits: OperationTraits {
     OperationTraits(
-      comparesHashes: true, allowsUnreachableHosts: true, goesOnWithoutSilentHosts: true, goesHostByHost: true)
+      comparesHashes: true, allowsUnreachableHosts: true, goesOnWithoutSilentHosts: true, goesHostByHost: true,
+      member: host)
   }
 
   /// The host's faults may be the reason for the work on it. The gate asks whether the others serve.

@@ -6,7 +6,8 @@ struct ResumeMember: Operation {
   static let goal = Goal.resumeMember
 
   var traits: OperationTraits {
-    OperationTraits(resuming: host, allowsUnreachableHosts: true, goesOnWithoutSilentHosts: true, goesHostByHost: true)
+    OperationTraits(
+      resuming: host, allowsUnreachableHosts: true, goesOnWithoutSilentHosts: true, goesHostByHost: true, member: host)
   }
 
   /// Only errors that forbid a start on its own host count, such as lost data.

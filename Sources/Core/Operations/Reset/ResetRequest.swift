@@ -20,7 +20,7 @@ extension ResetRequest: Operation {
   var traits: OperationTraits {
     OperationTraits(
       pointsControlPlane: hosts != nil, resetting: hosts ?? [], allowsUnreachableHosts: hosts != nil,
-      goesOnWithoutSilentHosts: true, heedsRotation: false)
+      goesOnWithoutSilentHosts: true, deletesData: deletesData, heedsRotation: false)
   }
 
   func relevance(of finding: Finding, in cluster: PlanInput) -> Relevance {
