@@ -9,4 +9,5 @@ public struct HealthCheckResult: Sendable {
 }
 
 /// The former name of ``HealthCheckResult``.
+@available(*, deprecated, renamed: "HealthCheckResult")
 public typealias HealthLook = HealthCheckResult
