@@ -3,6 +3,18 @@ import Testing
 
 /// Repairing and moving members on this machine, while a client writes.
 @Suite(.timeLimit(.minutes(10))) struct MemberRepairScenarios {
+  @Test func `The page's commands compare two members' data, and leave a member that does not differ alone`()
+    async throws
+  {
+    try await Laptop.scenario { laptop in
+      try #require(try await laptop.someone.quorate("apply", "--yes").status == 0)
+      let before = try await laptop.memberIDs()
+      let followed = try await laptop.someone.follow(.operation("rebuild-a-member", 1))
+      #expect(followed.everything.contains("infra1 is healthy, and is not rebuilt"), "\(followed.everything)")
+      #expect(try await laptop.memberIDs() == before)
+    }
+  }
+
   @Test func `A damaged member is rebuilt from the others, and its old data is kept`() async throws {
     try await Laptop.scenario { laptop in
       try await laptop.found()

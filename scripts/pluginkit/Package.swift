@@ -29,7 +29,8 @@ let package = Package(
       name: "QuoratePlan", dependencies: ["QuorateContracts", "QuorateKubeadm", "QuorateEtcdAPI"], path: "Sources/Plan",
       swiftSettings: settings),
     .target(
-      name: "QuorateCore", dependencies: ["QuoratePlan"], path: "Sources/Core",
+      name: "QuorateCore", dependencies: ["QuoratePlan", "QuorateContracts", "QuorateKubeadm", "QuorateEtcdAPI"],
+      path: "Sources/Core",
       resources: ["Host/program.sh", "Host/restore.sh", "ControlPlane/control-plane.sh"].map { .embedInCode($0) },
       swiftSettings: settings),
     .target(

@@ -14,7 +14,10 @@ extension PlanExecution {
     }
     let report =
       failures.isEmpty
-      ? await PlanExecution(plan: plan, settings: settings, sessions: sessions, stop: stop, overrides: overrides).run(
+      ? await PlanExecution(
+        plan: plan, settings: settings, sessions: sessions, stop: stop, overrides: overrides,
+        selectedObjects: selectedObjects
+      ).run(
         after: earlier)
       : RunReport(outcome: .failed, failures: failures, untouchedHosts: plan.hosts.map(\.name))
     for own in overrides.values {
