@@ -34,7 +34,7 @@ extension ClusterAssessment {
         return .success(observed)
       } catch {
         let failure = RunFailure(error, doing: "survey", host: host)
-        // Whoever cancelled it reports the reason.
+        // The code that cancelled it reports why.
         if failure.subject != .connection(.cancelled) { report(.surveyFailed(host: host.name, why: failure.why)) }
         return .failure(failure)
       }
