@@ -9,10 +9,10 @@ import Testing
 @testable import QuorateBundle
 @testable import quorate
 
-/// What the program of format 1 stored can still be opened. `Tests/Released` has files that it wrote (its README says
-/// how).
+/// What earlier programs stored can still be opened. `Tests/Released` has files that they wrote (its README says how).
 @Suite struct ReleasedFormatTests {
   static let folder = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "../Released").standardized
+  private static let store = folder.appending(path: "c080bfc2/snapshots").path
 
   private func bytes(_ name: String) throws -> [UInt8] {
     Array(try Data(contentsOf: Self.folder.appending(path: name)))
@@ -92,5 +92,35 @@ import Testing
     let unit = try #require(MemberUnit(text: String(decoding: try bytes("host/member.unit"), as: UTF8.self)))
     #expect(unit.name == "infra0" && unit.dataFolder == "/srv/format1/infra0/var/lib/etcd")
     #expect(unit.arguments.count == 21 && unit.arguments.contains("--initial-cluster-state=existing"))
+  }
+
+  @Test func `Snapshots of c080bfc2 are complete, plain or compressed, and their records describe them`() async throws {
+    let plain = try await SnapshotInput(path: Self.store + "/demo-20261226T164453Z.db").check()
+    #expect(plain.contents.revision == 5 && plain.record?.clusterID == "2fc1cadfcd715668")
+    let packed = try await SnapshotInput(path: Self.store + "/demo-20261226T164457Z.db.gzip", through: ["gzip", "-d"])
+      .check()
+    #expect(packed.contents.revision == 6 && packed.record?.through == "gzip" && packed.record?.storedBytes == 794)
+  }
+
+  @Test func `Snapshots of c080bfc2 count as their cluster's backups, and their proof holds`() async throws {
+    var spec = try #require(try configuration("laptop").spec)
+    spec.name = "demo"
+    for (index, port) in [7180, 7280, 7380].enumerated() { spec.hosts[index].ports.peer = UInt16(port) }
+    var place = SnapshotPlace(folder: Self.store)
+    let now = try #require(Instant("2027-01-01T00:00:00Z"))
+    place.archive.now = { now }
+    let listed = try await place.snapshots(of: spec)
+    try #require(listed.map(\.standing) == [.unproven, .good])
+    #expect(listed[1].entry?.proof?.answer == SnapshotProof.Answer(revision: 5, keys: 1, hash: 0xF08_1052))
+    let plan = try await SnapshotPruning(of: spec, in: place, by: SnapshotRetention()) { _ in }.plan(isDryRun: true)
+    #expect(plan.verdicts.map(\.reasons) == [[.latest], [.proven]])
+  }
+
+  @Test func `A host's record of c080bfc2 is read, and written back unchanged`() throws {
+    let json = try bytes("c080bfc2/member.json")
+    let record = try #require(MemberRecord(json: json))
+    #expect(record.cluster == "demo" && record.member == "infra0" && record.token == "demo-6c82aab9")
+    #expect(record.clusterID == "2fc1cadfcd715668" && record.memberID == "1c783e1e2b6c7f35")
+    #expect(record.json == json)
   }
 }

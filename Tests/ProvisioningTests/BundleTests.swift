@@ -158,4 +158,17 @@ import Testing
     #expect(try await writer.write(to: path, isReplacing: true) == index)
     #expect(!FileManager.default.fileExists(atPath: path + ".partial"))
   }
+
+  @Test func `A bundle of c080bfc2 has all that a bare host needs`() async throws {
+    let path = URL(filePath: #filePath).appending(path: "../../Released/c080bfc2/site.quorate").standardized.path
+    let index = try BundleIndex(ofBundleAt: path)
+    #expect(index.kubernetes == Version(1, 33, 4) && index.etcd == Version(3, 5, 21) && index.files.count == 10)
+    let cache = NSTemporaryDirectory() + "quorate-bundle-" + UUID().uuidString
+    defer { try? FileManager.default.removeItem(atPath: cache) }
+    let supply = ReleaseSupply(files: BundleFile(path: path, cacheFolder: cache), cacheFolder: cache)
+    #expect(
+      try await supply.installation(of: .ofBareHost, on: .host()).items.map(\.words) == [
+        "runc v1.4.3", "containerd v2.3.4", "kubelet v1.33.4", "swap off", "registry.k8s.io/etcd:3.5.21-0",
+      ])
+  }
 }
