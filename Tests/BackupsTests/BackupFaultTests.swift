@@ -114,7 +114,7 @@ import Testing
   }
 
   @Test(arguments: [UnreliableStore.Fault.dropsSnapshots, .changesSnapshots, .refusesSnapshots])
-  func `A snapshot that the store does not really have stays here, and the next save sends it`(
+  func `A snapshot that the store does not really have stays here, is sent by the next save, and then pruned`(
     _ fault: UnreliableStore.Fault
   )
     async throws
@@ -129,6 +129,9 @@ import Testing
     let second = try await site.save(later)
     #expect(site.store.snapshots == [first.name, second])
     #expect(try localFiles() == [kept.name, kept.name + ".json"])
+    // It arrived last, and is the older one all the same.
+    try await site.prune(cluster, by: SnapshotRetention())
+    #expect(site.store.files.withLock { $0.keys.sorted() } == [second, second + ".json"])
   }
 
   @Test(arguments: [nil, BackupSite.decrypt, ["false"]])

@@ -1,6 +1,7 @@
 import Testing
 
 @testable import QuorateBundle
+@testable import QuorateCore
 @testable import quorate
 
 /// The file for node_exporter's textfile collector.
@@ -53,6 +54,19 @@ import Testing
     let unknown = try metrics(BackupState(fault: RunFailure(code: "snapshot.unreachable", what: "x", why: "y")))
     #expect(unknown.contains("quorate_backup_store_reached{cluster=\"prod\"} 0\n"))
     #expect(!unknown.contains("quorate_backup_last_timestamp_seconds"))
+  }
+
+  @Test func `Snapshots that do not count as backups are counted by their standing`() throws {
+    var state = BackupState(last: Self.backup)
+    state.unusable = [SnapshotStanding.damaged(why: "cut"), .refuted(why: "no start"), .damaged(why: "empty")].map {
+      ListedSnapshot(name: "b.db", address: "/b/b.db", entry: nil, standing: $0)
+    }
+    #expect(
+      try metrics(state).split(separator: "\n").filter { $0.hasPrefix("quorate_backup_unusable_snapshots") } == [
+        #"quorate_backup_unusable_snapshots{cluster="prod",standing="damaged"} 2"#,
+        #"quorate_backup_unusable_snapshots{cluster="prod",standing="doubtful"} 0"#,
+        #"quorate_backup_unusable_snapshots{cluster="prod",standing="refuted"} 1"#,
+      ])
   }
 
   /// The grammar of the text format: each metric has its help and type once, and its values follow.

@@ -74,6 +74,9 @@ import Testing
       #expect(empty.status == 1 && empty.errorOutput.contains("dd made 0 bytes"), "\(empty.everything)")
       let status = try await someone.quorate("snapshot", "status", good)
       #expect(status.status == 0 && status.output.contains("  keys      1\n"), "\(status.everything)")
+      // The total also counts earlier revisions, the deletion, and what etcd keeps for itself.
+      let json = try await someone.quorate("snapshot", "status", good, "--output", "json")
+      #expect(json.output.contains(#""totalKey":8,"#) && json.output.contains(#""liveKeys":1}"#), "\(json.everything)")
 
       try someone.write("exec cat\n", to: "encrypt.sh")
       let timer = try await someone.quorate("snapshot", "timer", "--through", "sh encrypt.sh")

@@ -37,7 +37,8 @@ import Testing
       let someone = laptop.someone
       try await laptop.found()
       try #require(try await someone.quorate("member", "pause", "infra2", "--yes").status == 0)
-      for command in [["status"], ["health"], laptop.adding(3)] {
+      // infra1 is a member and infra3 is none, so this replacement is done already.
+      for command in [["status"], ["health"], laptop.replacing(3, with: 1), laptop.adding(3)] {
         let told = try await someone.start(command).ended()
         #expect(told.status == 1 && told.errorOutput.contains("is paused since 20"), "\(told.everything)")
         #expect(told.errorOutput.contains("quorate member resume infra2"), "\(told.everything)")

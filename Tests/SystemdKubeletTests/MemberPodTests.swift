@@ -33,8 +33,8 @@ import Testing
     }
 
     /// The plugin's reply for the current state.
-    func reply() async throws -> ServiceReply {
-      var host = KubeletHostAnswers()
+    func reply(kubelet version: String = "1.20.2") async throws -> ServiceReply {
+      var host = KubeletHostAnswers(version: version)
       for path in [manifest, parked] { host.files[path] = await read(path) }
       return try await SystemdKubelet().service(for: member, answers: host.answers)
     }
@@ -103,6 +103,35 @@ import Testing
     #expect(stopped.text == "etcd runs, and kubelet.service does not: nobody ends the pod\nalive\n")
     #expect(await place.read(place.manifest) == "the manifest\n")
     #expect(await place.read(place.parked) == nil)
+    await place.remove()
+  }
+
+  @Test(arguments: ["stop", "restart", "restart with a new manifest"])
+  func `A pod does not hang on its connection to a dead peer when it ends`(_ action: String) async throws {
+    let place = try await Place()
+    await place.write("the manifest\n", to: place.manifest)
+    let reply = try await place.reply(kubelet: "1.33.4")
+    let commands = [
+      "stop": reply.stop, "restart": reply.restartUnchanged, "restart with a new manifest": reply.restart,
+    ]
+    let command = try #require(commands[action]?.first)
+    // This shell has the member's flags, so it stands for etcd. It ends when the manifest moves or the kubelet restarts.
+    let text = """
+      exec 3>&1; text=$3; shift 4
+      ss() {
+        if [ "$1" = -tK ]; then echo "close $3" >&3; return; fi
+        echo "0 126 10.0.0.6:53286 10.0.0.7:2380 users:((etcd,pid=$$,fd=12)) timer:(on,21sec,7)"
+        echo "0 90 10.0.0.6:41000 10.0.0.99:443 users:((other,pid=1,fd=3)) timer:(on,21sec,7)"
+      }
+      mv() { trap - EXIT; echo end; exit; }; systemctl() { mv; }
+      eval "$text"
+      """
+    let host = place.member.host
+    // This machine's own pods are not waited for.
+    let arguments = command.arguments.map { $0 == "/proc" ? place.root : $0 }
+    let result = await LocalProgram.run(
+      ["sh", "-c", text, "etcd"] + arguments + ["--name=\(host.name)", "--data-dir=\(host.layout.dataFolder)"])
+    #expect(result.status == 0 && result.text == "close 10.0.0.7:2380\nend\n", "\(result.text) \(result.errorText)")
     await place.remove()
   }
 }
