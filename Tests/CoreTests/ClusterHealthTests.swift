@@ -190,6 +190,28 @@ import Testing
     #expect(own?.fix.hasPrefix("its data may be the right one") == true)
   }
 
+  @Test func `Members that refuse to start beside one that differs are not called damaged, and call for no restore`() {
+    let observation = ObservedClusters(states: [.unreachable, .unreachable, .healthy]).observation
+    let trouble = MemberTrouble(failure: "etcd ended", reason: "found data inconsistency with peers")
+    let text = ClusterHealth(observation, trouble: ["infra0": trouble, "infra1": trouble]).findings
+      .map { "\($0.what) \($0.fix)" }.joined(separator: "\n")
+    #expect(text.contains("its data differs from another member's") && text.contains("its data may be the right one"))
+    #expect(!text.contains("damaged") && !text.contains("--from-member") && !text.contains("rebuild"), "\(text)")
+  }
+
+  @Test(arguments: [true, false]) func `No member is restarted while the members differ`(restarts: Bool) async throws {
+    try await TemporaryFolder.with { folder in
+      let run = try TrialRun(in: folder).execution
+      var plan = run.plan
+      let wait = Step.awaitHealth(endpoint: plan.spec.hosts[0].metricsEndpoint, seconds: 1, restarted: restarts)
+      let turn = HostSteps(host: "infra0", steps: [wait])
+      plan.stages = [Stage(id: .update, after: [], rollout: .oneAtATime(gate: GateRule()), hosts: [turn])]
+      let refusals = await run.assessment.differingData(beforeRestartsOf: plan, cluster([5, 6, 5]))
+      #expect(refusals.map(\.code) == (restarts ? ["etcd.hashes-differ"] : []))
+      #expect(await run.assessment.differingData(beforeRestartsOf: plan, cluster([5, 5, 5])).isEmpty)
+    }
+  }
+
   @Test func `A member that differs from the majority is the last to be asked for a snapshot`() {
     let observation = cluster([5, 6, 5])
     #expect(ClusterHealth(observation).snapshotSources(observation) == ["infra2", "infra0", "infra1"])

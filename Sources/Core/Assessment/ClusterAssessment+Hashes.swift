@@ -35,6 +35,20 @@ extension ClusterAssessment {
     return observation
   }
 
+  /// The error that the members which a plan restarts would not come back. At its start etcd compares its data with every
+  /// peer's, and ends if one differs, even if its own is right.
+  func differingData(beforeRestartsOf plan: Plan, _ observation: ClusterObservation) async -> [Finding] {
+    // Such a plan may remove the wrong member first, and checks what new members copy.
+    guard !plan.stages.contains(where: { $0.rules.contains(.changesMembers) }) else { return [] }
+    let rolling = plan.stages.filter { if case .oneAtATime = $0.rollout { true } else { false } }.flatMap(\.hosts)
+    let restarted = rolling.filter { $0.steps.contains { $0.awaitsHealth && $0.stopsMember } }.map(\.host)
+    guard let first = restarted.first, var finding = await aligningHashes(of: observation).hashesDiffer else {
+      return []
+    }
+    finding.what = "\(first) would not come back from a restart: \(finding.what)"
+    return [finding]
+  }
+
   /// The voters that can take over from a leader, without those whose data differs from the majority's: new members
   /// copy the leader.
   func successors(of leader: EtcdMember, _ facts: ClusterFacts) async -> [EtcdMember] {

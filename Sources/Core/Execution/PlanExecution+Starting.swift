@@ -109,7 +109,7 @@ extension PlanExecution {
         "no log gives a reason: check the host itself (journalctl -e, dmesg), then run the same command again to continue"
     }
     if let fix = trouble.logged?.fix(then: "run the same command again"), !fix.isEmpty { failure.fix = fix }
-    guard trouble.isDataDamaged, startsMembersOnTheirData(stage) else { return }
+    guard trouble.isDataRefused, startsMembersOnTheirData(stage) else { return }
     let health = ClusterHealth(await observe())
     failure.fix = health.rebuilding(session.host.name)
     if !health.hasQuorum { failure.fix += "; if too many members cannot read their data: quorate restore --help" }

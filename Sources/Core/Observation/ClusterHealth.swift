@@ -192,7 +192,7 @@ public struct ClusterHealth: Sendable, Codable, Hashable {
       case .unhealthy where facts.member(on: member.host).map { facts.serves($0, apartFromAlarms: true) } == true: break
       case .unhealthy:
         // It runs, so nothing in its log has ended it.
-        let known = trouble[member.host].flatMap { $0.logged == nil || $0.isDataDamaged ? nil : $0 }
+        let known = trouble[member.host].flatMap { $0.logged == nil || $0.isDataRefused ? nil : $0 }
         // A closed port is reported for the host that cannot connect, which may well serve.
         let closed = facts.observation.members.compactMap { trouble[$0.host]?.cause }
           .first { $0.subject == .host(.peerPort) }
@@ -209,7 +209,8 @@ public struct ClusterHealth: Sendable, Codable, Hashable {
           Finding(
             .error, code: .etcdMemberUnreachable, host: member.host,
             what: (known?.failure == nil ? "the member does not answer" : "the member does not come up")
-              + (known?.isDataDamaged == true ? ": its data is damaged" : ""),
+              + (known?.isDataDamaged == true ? ": its data is damaged" : "")
+              + (known?.logged == .differentData ? ": its data differs from another member's" : ""),
             why: known?.text ?? why
               + (known?.lookFailure.map { "; the cause is unknown, because the service manager failed: \($0)" } ?? ""),
             fix: known.map { fix($0, of: member.host, isRebuilt: Self.canBeRebuilt(facts, trouble)) } ?? ""))
@@ -234,14 +235,18 @@ public struct ClusterHealth: Sendable, Codable, Hashable {
       return "one side has the data of another cluster: check that each host has the right disk mounted"
         + (hasQuorum ? ". Otherwise \(rebuilding(host))" : "")
     }
-    if trouble.isDataDamaged || trouble.logged == .emptyData { return isRebuilt ? rebuilding(host) : "" }
+    if trouble.logged == .differentData, !hasQuorum { return Self.mayBeRight }
+    if trouble.isDataRefused || trouble.logged == .emptyData { return isRebuilt ? rebuilding(host) : "" }
     return trouble.failure == nil ? "" : "once the cause is fixed, run quorate apply"
   }
 
+  /// At its start etcd refuses data that differs from any peer's, even if that peer's is the wrong one.
+  private static let mayBeRight =
+    "its data may be the right one: first find out which member is wrong (quorate explain etcd.hashes-differ)"
+
   /// The way out for a member that cannot read its data: it gets that of the others, once they are a quorum.
   func rebuilding(_ host: String) -> String {
-    // At its start etcd refuses data that differs from any peer's, even if that peer's is the wrong one.
-    if case .different = hashes { return "its data may be the right one: first find out which of the others is wrong" }
+    if case .different = hashes { return Self.mayBeRight }
     return (hasQuorum ? "" : "when the other members serve: ")
       + "quorate member rebuild \(host) gives it the others' data, and keeps its own in another folder"
   }

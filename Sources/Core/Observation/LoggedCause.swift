@@ -6,6 +6,7 @@ enum LoggedCause: CaseIterable {
   case failingDisk
   case permission
   case damagedData
+  case differentData
   case emptyData
   case otherCluster
   case removed
@@ -43,10 +44,10 @@ enum LoggedCause: CaseIterable {
           "failed to read wal", "invalid wire-format data", "proto: illegal", "cannot use none as id",
           "nil pointer dereference (in etcdserver.bootstrap)",
         ]
-        // raft (`log.go`), and the check at the start (`corrupt.go`).
-        + [
-          "tocommit(", "failed to find database snapshot file", "snapshot file doesn't exist", "data inconsistency",
-        ]
+        // raft (`log.go`).
+        + ["tocommit(", "failed to find database snapshot file", "snapshot file doesn't exist"]
+    // The check at the start (`corrupt.go`). It does not tell whose data is wrong.
+    case .differentData: ["data inconsistency"]
     case .emptyData: ["has already been bootstrapped"]
     case .otherCluster: ["cluster id mismatch"]
     case .removed: ["permanently removed"]
@@ -70,7 +71,7 @@ enum LoggedCause: CaseIterable {
     case .fullDisk: "free some space on its data disk, but delete none of etcd's files; then \(retry)"
     case .failingDisk: "check its data disk on the host (dmesg), then \(retry)"
     case .permission: "give the member's user access to that path, then \(retry)"
-    case .damagedData, .emptyData, .otherCluster: nil
+    case .damagedData, .differentData, .emptyData, .otherCluster: nil
     case .removed: "the cluster has removed this member; check that the configuration is the current one"
     case .version: "give the member the version of etcd that the others run, then \(retry); its data is not at fault"
     case .memberList: "check that the configuration has all members of the cluster (quorate status), then \(retry)"

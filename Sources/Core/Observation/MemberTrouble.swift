@@ -34,6 +34,9 @@ public struct MemberTrouble: Sendable, Codable, Hashable {
   /// Whether etcd says that it cannot read its data. It then ends before it answers anybody, and only other data helps.
   public var isDataDamaged: Bool { logged == .damagedData }
 
+  /// Whether etcd refuses to start on its data: that is damaged, or differs from another member's.
+  var isDataRefused: Bool { isDataDamaged || logged == .differentData }
+
   /// Whether etcd refused the flags that it was given.
   public var isFlagRefused: Bool { logged == .flag }
 }

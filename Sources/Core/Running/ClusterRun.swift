@@ -187,6 +187,7 @@ public actor ClusterRun {
     if let plane = survey.controlPlane { plan.include(plane) }
     if !plan.isRefused {
       plan.findings += await PeerPorts(assessment: assessment).closed(beforeStarting: plan.newMembers)
+      plan.findings += await assessment.differingData(beforeRestartsOf: plan, input.observation)
     }
     let diagnoses = input.hosts.compactMap { host in host.service.diagnosis.map { (host.host.name, $0) } }
     if request.losesData, !plan.onlyInstalls { plan.losesData = true }

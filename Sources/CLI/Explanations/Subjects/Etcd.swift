@@ -77,7 +77,8 @@ extension ExplanationSubject {
 
       etcd.hashes-differ
       Members have different data at the same revision. One of them is damaged.
-      No member joins until they agree, because it could copy the wrong data.
+      Until they agree, no member joins, because it could copy the wrong data. None is restarted either: etcd would not
+      start again.
       fix: Rebuild the member that differs from the majority: `quorate member rebuild NAME`. Without a majority, first
       compare a snapshot of each member: `quorate snapshot save --from NAME`, `quorate snapshot diff FILE FILE`.
 
