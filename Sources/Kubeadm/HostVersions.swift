@@ -6,7 +6,20 @@ package struct HostVersions: Sendable, Hashable {
   /// The version; nil if ``findings`` has an error.
   package let version: Version?
   /// Why there is no version, or what is worth knowing.
-  package let findings: [Finding]
+  package private(set) var findings: [Finding]
+
+  /// Evaluates what hosts answered to ``HostKubeadm/probe``. A kubeadm that timed out is not a missing one.
+  package init(asking asked: [(host: String, answers: ProbeAnswers)]) {
+    let said = asked.filter { !HostKubeadm.isSilent(in: $0.answers) }
+    self.init(said.map { ($0.host, HostKubeadm.version(in: $0.answers)) })
+    var silent = asked.filter { HostKubeadm.isSilent(in: $0.answers) }.map {
+      Finding.silent("kubeadm version", host: $0.host)
+    }
+    if said.allSatisfy({ HostKubeadm.version(in: $0.answers) == nil }), !silent.isEmpty { findings = [] }
+    // One busy host must not keep a backup from being taken.
+    for index in silent.indices where version != nil { silent[index].severity = .warning }
+    findings += silent
+  }
 
   /// Evaluates the hosts' answers.
   ///

@@ -47,6 +47,14 @@ import Testing
     #expect((Preflight.lostData(host, seen) == nil) == (missing != nil))
   }
 
+  @Test(arguments: [("/var/lib/etcd", ""), (nil, "UUID=2 /var xfs nofail")] as [(String?, String)])
+  func `An empty data folder is not lost data while it is unknown whether its disk is mounted`(
+    _ recorded: String?, _ fstab: String
+  ) {
+    #expect(Preflight.lostData(host, seen(on: nil, recorded: recorded, fstab: fstab))?.code == "member.data-unreadable")
+    #expect(Preflight.lostData(host, seen(on: nil))?.code == "member.data-lost", "it has no disk of its own")
+  }
+
   @Test func `A record names a mount only if the data has its own, and keeps it while that is unknown`() {
     #expect(DataMount(host: host, seen: seen(on: "/")).toRecord == nil)
     #expect(DataMount(host: host, seen: seen(on: "/var/lib/etcd")).toRecord == "/var/lib/etcd")

@@ -39,4 +39,14 @@ import Testing
       #expect((release.evidenceFinding != nil) == isNeither, "1.\(minor)")
     }
   }
+
+  @Test func `A kubeadm that timed out is not taken for a missing one`() {
+    let silent = ProbeAnswers([HostKubeadm.probe.key: .command(status: 124, output: [])])
+    let answered = ProbeAnswers([HostKubeadm.probe.key: .command(status: 0, output: Array("v1.20.2\n".utf8))])
+    let alone = HostVersions(asking: [("infra0", silent)])
+    #expect(alone.version == nil && alone.findings.map(\.code) == ["host.silent"])
+    let beside = HostVersions(asking: [("infra0", silent), ("infra1", answered)])
+    #expect(beside.version == Version(1, 20, 2) && beside.findings.map(\.code) == ["host.silent"])
+    #expect(alone.findings.map(\.severity) == [.error] && beside.findings.map(\.severity) == [.warning])
+  }
 }

@@ -29,6 +29,14 @@ import Testing
     #expect(!reply.hardeningRestarts && reply.needsStart)
   }
 
+  @Test func `A supervisor that could not be looked for is not taken for a stopped one`() async throws {
+    let reply = try await reply([
+      "/proc/self/fd": .file(ObservedFile(kind: .folder, owner: .root)),
+      "process.running": .command(status: 124, output: []),
+    ])
+    #expect(!reply.needsStart && reply.findings.map(\.code) == ["host.silent"])
+  }
+
   @Test func `A host that does not report its logged-in user is refused`() async throws {
     let reply = try await reply([:])
     #expect(reply.findings.map(\.code) == ["host.unknown-user"])

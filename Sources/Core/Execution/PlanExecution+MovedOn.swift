@@ -25,9 +25,16 @@ extension PlanExecution {
     let setting =
       plan.spec.etcdVersion.map { "etcd: {version: \($0)}" }
       ?? plan.spec.kubernetesVersion.map { "kubernetesVersion: v\($0)" } ?? "etcd: {version: …}"
+    guard let now = await clusterVersion(besides: host), (now.major, now.minor) > (old.major, old.minor) else {
+      return nil
+    }
+    return MovedOn(before: old, now: now, setting: setting)
+  }
+
+  /// The cluster's version, according to the first other member that reports it; nil: unknown.
+  func clusterVersion(besides host: String) async -> Version? {
     for other in plan.spec.hosts where other.name != host {
-      guard let now = await clusterVersion(on: other) else { continue }
-      return (now.major, now.minor) > (old.major, old.minor) ? MovedOn(before: old, now: now, setting: setting) : nil
+      if let version = await clusterVersion(on: other) { return version }
     }
     return nil
   }

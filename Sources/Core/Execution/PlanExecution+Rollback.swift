@@ -39,6 +39,9 @@ extension PlanExecution {
       if let moved = await movedOn(host, before: before) { return failure.leftBehind(by: moved) }
       var failure = failure
       failure.why += "; and it could not be rolled back: \(other.what): \(other.why)"
+      if plan.goal == .upgrade, plan.spec.hosts.count > 1, await clusterVersion(besides: host) == nil {
+        failure.why += "; no other member reports the cluster's version, so the old etcd may be too old for it by now"
+      }
       return failure
     }
     settings.report(.hostFinished(stage.id, host: host, steps: steps.count, seconds: settings.wallClock() - start))

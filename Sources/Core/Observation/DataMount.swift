@@ -28,6 +28,11 @@ struct DataMount {
     return listed.min { $0.count < $1.count }.map { ($0, Self.table(layout)) }
   }
 
+  /// Whether the data should be on a disk of its own, and the host did not say whether that is mounted.
+  var isUnknown: Bool {
+    seen.fileSystems.isEmpty && (recorded != nil || listed.contains(where: host.layout.dataFolder.isWithin))
+  }
+
   /// The mount points in fstab(5) that are mounted at boot.
   private var listed: [String] {
     let text = seen.answers.file(Self.table(host.layout)).text ?? ""

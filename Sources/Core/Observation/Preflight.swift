@@ -54,6 +54,13 @@ struct Preflight {
     guard let record = seen.record(host.layout), record.isFounded, !seen.hasData(host.layout),
       DataMount(host: host, seen: seen).missing == nil
     else { return nil }
+    if DataMount(host: host, seen: seen).isUnknown {
+      return Finding(
+        .error, code: .memberDataUnreadable, host: host.name,
+        what: "it is unknown whether the disk for etcd's data is mounted",
+        why: "`df` failed or timed out on the host, and \(host.layout.dataFolder) shows no data",
+        fix: "check the disk on the host (findmnt, dmesg), then run quorate apply")
+    }
     if let folder = seen.closedDataFolder(host.layout) {
       return Finding(
         .error, code: .memberDataUnreadable, host: host.name, what: "\(folder) cannot be read",

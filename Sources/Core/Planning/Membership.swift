@@ -149,7 +149,7 @@ struct Membership: Sendable {
     _ member: EtcdMember, on host: HostSpec, _ seen: ObservedHost?, _ facts: ClusterFacts
   ) -> Reason? {
     guard let seen, !seen.hasData(host.layout), DataMount(host: host, seen: seen).missing == nil,
-      seen.closedDataFolder(host.layout) == nil, seen.dataReadError == nil
+      !DataMount(host: host, seen: seen).isUnknown, seen.closedDataFolder(host.layout) == nil, seen.dataReadError == nil
     else { return nil }
     // One whose data was deleted under it serves from files that are open still, until it is restarted.
     guard member.hasStarted else { return member.isLearner || facts.serves(member) ? nil : .neverStarted }

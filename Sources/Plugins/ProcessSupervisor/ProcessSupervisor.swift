@@ -60,10 +60,11 @@ public struct ProcessSupervisor: ServiceManager {
     }
     let state = answers.file(files.state).text
     let isWaiting = running.isSupervised && running.arguments == nil && state?.hasPrefix("failing: ") == true
+    let isUnknown = !running.isSupervised && answers.ranOutOfTime(ID.running)
     var reply = ServiceReply(
       files: [DesiredFile(path: files.script, mode: 0o700, content: .bytes(Self.script))],
       start: [isWaiting ? Self.startAtOnce(files, host) : command("start", seconds: 30)],
-      needsStart: !running.isSupervised,
+      needsStart: !running.isSupervised && !isUnknown,
       restart: [command("restart", seconds: 90)], diagnosis: SupervisedDiagnosis.diagnosis(files),
       restartUnchanged: [command("restart", seconds: 90)],
       hardeningRestarts: false, stop: [Self.stop(files, host)], traces: files.traces)
@@ -90,7 +91,13 @@ public struct ProcessSupervisor: ServiceManager {
             fix: ""))
       }
     }
-    if let finding = Self.finding(of: member, state: state, running: running, log: files.log) {
+    if isUnknown {
+      var finding = Finding.silent("", host: host.name)
+      finding.severity = .warning
+      finding.what = "it is unknown whether the member's supervisor runs"
+      finding.why = "the check timed out: the host is very busy, or one of its disks hangs"
+      reply.findings.append(finding)
+    } else if let finding = Self.finding(of: member, state: state, running: running, log: files.log) {
       reply.findings.append(finding)
     }
     return reply
