@@ -49,6 +49,8 @@ import Testing
     #expect(verdict(SnapshotOrigin(lineage: [], urls: elsewhere), into: []) == [.warning])
     origin.expectedClusterID = "a"
     #expect(verdict(origin, into: []) == [.error])
+    origin.memberURLs = here
+    #expect(verdict(origin, into: []) == [.error], "the same addresses may be those of another network")
   }
 }
 

@@ -45,7 +45,7 @@ package struct SnapshotOrigin: Sendable, Codable, Hashable {
     switch (target.lineage.first ?? expectedClusterID, wasHere) {
     case (let own?, false) where !(lineage.isEmpty && target.isUnwritten):
       return [refusal(own: own, why: "its members were on other hosts", fix: "\(choose); \(allow)")]
-    case (let own?, true) where !target.lineage.isEmpty && !lineage.isEmpty && !target.isUnwritten:
+    case (let own?, true) where !lineage.isEmpty && !target.isUnwritten:
       let why =
         "its members had the same addresses: it may be the cluster that was on these hosts before, or one in another network"
       return [refusal(own: own, why: why, fix: "\(allow); otherwise \(choose)")]
