@@ -130,15 +130,20 @@ struct UpgradePlanner {
     }
     // The version that the images are named after: that of Kubernetes, if it decides etcd's.
     let kubernetes = input.spec.etcdVersion == nil ? input.spec.kubernetesVersion.map { "v\($0)" } : nil
+    let hasOwnImage = input.spec.imageTag != nil || input.spec.imageRepository != nil
+    let published = hasOwnImage ? nil : KubernetesRelease.substitute(forUnpublishedEtcd: request.etcd)
     for (host, missing) in request.missingImages.sorted(by: { $0.key < $1.key }) where hasWay {
       let images = missing.filter { input.exchanges[host]?.images.contains($0) != true }
       if images.isEmpty { continue }
+      let loading =
+        "load it first: quorate images load ARCHIVE --to \(kubernetes ?? "\(request.etcd)")"
+        + (input.hasSupply ? "" : "; or add --install, if skopeo is installed here")
       findings.append(
         Finding(
           .error, code: "images.missing", host: host, what: "\(host) has no \(images.joined(separator: ", "))",
           why: "a member would wait for its image while it is down",
-          fix: "load it first: quorate images load ARCHIVE --to \(kubernetes ?? "\(request.etcd)")"
-            + (input.hasSupply ? "" : "; or add --install, if skopeo is installed here")))
+          fix: published.map { "Kubernetes has published no image of that version: upgrade to \($0) instead" }
+            ?? loading))
     }
     return findings
   }
