@@ -48,7 +48,7 @@ extension MemberUpdate {
   private static let moveText =
     #"[ ! -e "$2/member" ] || mv -T -- "$2/member" "$2/member.removed-$3" || exit 1; "#
     + #"if [ "$(stat -c %d -- "$1")" = "$(stat -c %d -- "$2")" ]; then exec mv -T -- "$1/member" "$2/member"; fi; "#
-    + #"rm -rf -- "$2/member.moving"; cp -a -- "$1/member" "$2/member.moving" && sync "#
+    + #"rm -rf -- "$2/member.moving"; cp -a -- "$1/member" "$2/member.moving" && sync -f -- "$2" "#
     + #"&& mv -T -- "$1/member" "$1/member.moved-$3" && mv -T -- "$2/member.moving" "$2/member""#
 
   /// That clients are cut off which know a member by its old address or client port.
