@@ -86,6 +86,7 @@ package enum FindingCode: String, Sendable, CaseIterable {
   case snapshotDenied = "snapshot.denied"
   case configHostsEven = "config.hosts.even"
   case configUnknownPlugin = "config.unknown-plugin"
+  case configUnknownKey = "config.unknown-key"
   case controlPlaneOpen = "control-plane.open"
   case adoptStacked = "adopt.stacked"
 
@@ -164,6 +165,7 @@ package enum FindingCode: String, Sendable, CaseIterable {
     case .snapshotDenied: .snapshot(.denied)
     case .configHostsEven: .configuration(.evenHosts)
     case .configUnknownPlugin: .configuration(.unknownPlugin)
+    case .configUnknownKey: .configuration(.other)
     case .controlPlaneOpen: .openChange
     case .adoptStacked: .stacked
     }

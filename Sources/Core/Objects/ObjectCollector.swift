@@ -67,6 +67,13 @@ package struct ObjectCollector: Sendable {
     latest = Latest(revision: revision.revision, value: revision.isDeletion ? nil : read())
   }
 
+  /// Several events are counted and not named: they would crowd out all other names.
+  private static func names(of objects: [(name: String, isEvent: Bool)]) -> [String] {
+    let events = objects.count(where: \.isEvent)
+    guard events > 1 else { return objects.map(\.name).sorted() }
+    return objects.filter { !$0.isEvent }.map(\.name).sorted() + ["\(events) events"]
+  }
+
   private func finish() throws(RunFailure) -> SelectedObjects {
     guard size <= Self.limit else {
       throw RunFailure(
@@ -76,7 +83,7 @@ package struct ObjectCollector: Sendable {
     }
     let definitions = definitions
     var objects: [SelectedObjects.Object] = []
-    var leftOut: [SelectedObjects.Reason: [String]] = [:]
+    var leftOut: [SelectedObjects.Reason: [(name: String, isEvent: Bool)]] = [:]
     var values: [String: SecretBytes] = [:]
     for (bytes, latest) in entries {
       guard let entry = latest.value else { continue }
@@ -84,16 +91,17 @@ package struct ObjectCollector: Sendable {
       let text = String(validating: bytes, as: UTF8.self)
       let name = EtcdGateway.printable(
         object.map { "\($0.group.kind) \($0.path)" } ?? text ?? String(decoding: bytes, as: UTF8.self))
+      let isEvent = object?.group.kind == "events"
       guard let text else {
-        leftOut[.notText, default: []].append(name)
+        leftOut[.notText, default: []].append((name, isEvent))
         continue
       }
       var metadata: StoredMetadata?
       if let object { metadata = entry.value.withBytes { StoredMetadata($0, kind: object.group.kind) } }
       if let reason = object.flatMap({ reason(toLeaveOut: $0, metadata, entry.match) }) {
-        leftOut[reason, default: []].append(name)
+        leftOut[reason, default: []].append((name, isEvent))
       } else if entry.hasLease {
-        leftOut[.leased, default: []].append(name)
+        leftOut[.leased, default: []].append((name, isEvent))
       } else {
         objects.append(
           SelectedObjects.Object(
@@ -110,7 +118,7 @@ package struct ObjectCollector: Sendable {
         fix: "write the one that you mean in full, with its group")
     }
     return SelectedObjects(
-      objects: objects.sorted { $0.key.key < $1.key.key }, leftOut: leftOut.mapValues { $0.sorted() },
+      objects: objects.sorted { $0.key.key < $1.key.key }, leftOut: leftOut.mapValues(Self.names),
       deleted: entries.values.count { $0.value == nil }, values: values)
   }
 

@@ -17,10 +17,7 @@ struct ObjectFindings {
 
   private var leftOut: [Finding] {
     SelectedObjects.Reason.allCases.compactMap { reason in
-      guard var names = request.leftOut[reason], !names.isEmpty else { return nil }
-      // They would crowd out all other names.
-      let events = names.count { $0.hasPrefix("events ") }
-      if events > 1 { names = names.filter { !$0.hasPrefix("events ") } + ["\(events) events"] }
+      guard let names = request.leftOut[reason], !names.isEmpty else { return nil }
       return Finding(
         // Nothing else was asked for.
         request.objects.isEmpty ? .error : .note, code: "restore.left-out",

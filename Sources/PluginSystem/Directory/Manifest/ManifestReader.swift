@@ -147,9 +147,9 @@ public struct ManifestReader {
         "file", at: "executable", "both `library` and `executable` are set", why: "a plugin is one or the other",
         fix: "remove one of them")
     case (nil, nil):
-      // An invalid value already has a finding.
+      // An invalid value already has a finding, and so has a key that may be one of these, misspelled.
       guard document.positions["library"] == nil, document.positions["executable"] == nil,
-        !findings.contains(where: { $0.fix.contains("`library`?") || $0.fix.contains("`executable`?") })
+        !findings.contains(where: { $0.code == FindingCode.configUnknownKey.rawValue })
       else { return nil }
       error(
         "file", at: "", "`library` is missing", why: "the manifest must say where the plugin is",
