@@ -33,6 +33,9 @@ struct InitCommand: AsyncParsableCommand {
   @Option(name: .long, help: "The Kubernetes version; members are set up as its kubeadm does it.")
   var kubernetesVersion: String?
 
+  @Option(name: .long, help: "The URL of a mirror to download programs from, instead of the projects' servers.")
+  var mirror: String?
+
   @Option(name: [.customShort("f"), .long], help: "The file to write; - for standard output.")
   var file = ConfigurationFile.defaultName
 
@@ -49,6 +52,7 @@ struct InitCommand: AsyncParsableCommand {
     if file != "-" { console.begin("init") }
     let problems = ProblemReport(console: console)
     var starter = StarterConfiguration(hosts: hosts, user: user, name: name, kubernetesVersion: kubernetesVersion)
+    starter.mirror = mirror
     starter.inventory = await inventory.read(writing: file)
     let outcome = starter.make(checkedBy: PluginOptions([]).finder().configurationLoader)
     problems.report(outcome.findings)

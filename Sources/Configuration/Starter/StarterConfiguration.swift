@@ -15,6 +15,8 @@ public struct StarterConfiguration: Sendable {
   /// The Kubernetes version; nil: the inventory's. If that has none, none is written, and the hosts' kubeadm are
   /// asked.
   public var kubernetesVersion: String?
+  /// The URL of a mirror from which hosts get the programs that they lack; nil: none.
+  public var mirror: String?
 
   /// Makes a value.
   public init(hosts: [String], user: String? = nil, name: String = "etcd", kubernetesVersion: String? = nil) {

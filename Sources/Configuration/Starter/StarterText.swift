@@ -32,7 +32,7 @@ struct StarterText {
         # clients use go under `sans`. Log in elsewhere with `ssh: {host: …, port: …, user: …}`.
         hosts:
       \(hostLines.joined(separator: "\n"))
-      \(evenMembers)\(etcd)\(adopted)
+      \(evenMembers)\(etcd)\(adopted)\(install)
         # Where the CA's key is kept: first-host (as in the kubeadm guide), operator, or issuer.
         ca:
           keyAt: first-host\(authority)
@@ -120,6 +120,11 @@ struct StarterText {
       "  # is used until the hosts have a record of their own; you can leave it here.",
       "  adopted: {clusterID: \(scalar(cluster.clusterID)), token: \(scalar(cluster.token))}", "",
     ].joined(separator: "\n")
+  }
+
+  private var install: String {
+    guard let mirror = starter.mirror else { return "" }
+    return "\n  # Hosts get the programs that they lack from here.\n  install:\n    mirror: \(scalar(mirror))\n"
   }
 
   private var apiserverClient: String {
