@@ -4,10 +4,10 @@ import Testing
 
 @testable import QuorateBundle
 
-/// A folder with the configuration of a cluster of one member on this machine, and ports for another.
+/// A folder with the configuration of a cluster of one member on this machine, and ports for two more.
 struct LocalCluster: Sendable {
   let folder = FileManager.default.temporaryDirectory.appending(path: "quorate-bundle-\(UUID().uuidString.prefix(8))")
-  private let ports = LoopbackPorts.free(6)
+  private let ports = LoopbackPorts.free(9)
 
   /// The command, which is built next to the tests.
   static let quorate = URL(filePath: "/proc/self/exe").resolvingSymlinksInPath().deletingLastPathComponent()

@@ -45,6 +45,26 @@ import Testing
     }
   }
 
+  @Test func `A program gets plugins from plugins.d as the command does`() async throws {
+    try await LocalCluster.with { local in
+      let example = URL(filePath: #filePath).deletingLastPathComponent()
+        .appending(path: "../../examples/plugins/python-snapshot-store").standardized
+      let store = "plugin: python-snapshot-store, with: {address: 'python-snapshot-store://\(local.path("kept"))'}"
+      let file = local.path("cluster.yaml")
+      try FileManager.default.copyItem(atPath: example.path, toPath: local.path("plugins.d"))
+      try String(contentsOfFile: file, encoding: .utf8).replacing(
+        "plugin: folder, with: {address: ./store}", with: store
+      )
+      .write(toFile: file, atomically: false, encoding: .utf8)
+      let finder = PluginFinder(folders: [local.path("plugins.d")], hostProgram: LocalCluster.quorate)
+      let cluster = try ManagedCluster(configuration: file, finder: finder)
+      try await cluster.apply()
+      _ = try await cluster.saveSnapshot()
+      let kept = try FileManager.default.subpathsOfDirectory(atPath: local.path("kept"))
+      #expect(kept.count { $0.hasSuffix(".db") } == 1, "\(kept)")
+    }
+  }
+
   @Test func `A plan that was not approved changes nothing`() async throws {
     try await withConfiguration { folder in
       let cluster = try ManagedCluster(configuration: folder.appending(path: "cluster.yaml").path)

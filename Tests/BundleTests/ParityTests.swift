@@ -35,6 +35,12 @@ import Testing
     Row("run nothing !", refusal: "usage.unknown-name") { cluster, _ in try cluster.selection(of: "nothing") },
     Row("apply !") { cluster, _ in try await cluster.apply() },
     Row("apply !") { cluster, _ in try await cluster.apply() },
+    Row("plan --out saved.json") { cluster, local in
+      try cluster.saving(try await cluster.preview().plan).write(to: local.path("saved.json"))
+    },
+    Row("apply --plan saved.json --yes") { _, local in
+      try await ManagedCluster(try SavedPlan.read(local.path("saved.json"))).apply()
+    },
     Row("health") { cluster, _ in try #require(try await cluster.report().isHealthy) },
     Row("diff") { cluster, _ in try #require(try await cluster.drift().drift.isEmpty) },
     Row("verify") { cluster, _ in try #require(try await cluster.verifyFiles().isRight) },
@@ -46,6 +52,10 @@ import Testing
     Row("export kubeadm") { cluster, _ in try await cluster.externalEtcd() },
     Row("export certs --to pki") { try await $0.exportCertificates(toFolder: $1.path("pki")) },
     Row("images list") { cluster, _ in try await cluster.images() },
+    Row("images load cluster.yaml", refusal: "images") { try await $0.loadImages(from: $1.path("cluster.yaml")) },
+    Row("adopt 127.0.0.1:1 -f adopted.yaml", refusal: "transport") { _, _ in
+      try await ManagedCluster(logins: [HostEndpoint(host: "127.0.0.1", port: 1)]).adopt()
+    },
     Row("unlock") { cluster, _ in try await cluster.unlock() },
     Row("defrag !") { cluster, _ in try await cluster.perform(.defragment([], compacting: false)) },
     Row("upgrade --to 3.7.0 !", refusal: "upgrade") { cluster, _ in try await cluster.upgrade(to: Version(3, 7, 0)) },
@@ -88,8 +98,12 @@ import Testing
     },
     Row("member move-leader infra1 !") { cluster, _ in try await cluster.perform(.moveLeader(to: "infra1")) },
     Row("member remove infra1 !") { cluster, _ in try await cluster.removeMembers(["infra1"]) },
-    Row("member pause infra0 !") { cluster, _ in try await cluster.perform(.pauseMember("infra0")) },
-    Row("member resume infra0 !") { cluster, _ in try await cluster.perform(.resumeMember("infra0")) },
+    Row("member replace infra0 infra2=127.0.0.1 --entry OTHER !") { cluster, local in
+      let new = try #require(NewMember(name: "infra2", address: .loopbackV4, entry: local.entry(2)))
+      return try await cluster.replaceMember("infra0", with: new)
+    },
+    Row("member pause infra2 !") { cluster, _ in try await cluster.perform(.pauseMember("infra2")) },
+    Row("member resume infra2 !") { cluster, _ in try await cluster.perform(.resumeMember("infra2")) },
     Row("reset --delete-data trial --no-backup", refusal: "run.not-confirmed") { cluster, _ in
       try await cluster.perform(.reset(ResetRequest(deletesData: true)))
     },
@@ -120,8 +134,9 @@ import Testing
   }
 
   private func byCommand(_ row: Row, on local: LocalCluster) async throws -> (Outcome, String) {
+    let entries: [Substring: String] = ["ENTRY": local.entry(1), "OTHER": local.entry(2)]
     let words = row.words.split(separator: " ").flatMap { word in
-      word == "!" ? ["--yes", "--accept-downtime", "--no-backup"] : [word == "ENTRY" ? local.entry(1) : String(word)]
+      word == "!" ? ["--yes", "--accept-downtime", "--no-backup"] : [entries[word] ?? String(word)]
     }
     let result = await local.run([LocalCluster.quorate] + words + ["-o", "json"])
     var outcome = Outcome(status: -1)
@@ -152,7 +167,7 @@ import Testing
     do { _ = try await row.call(&cluster, local) } catch let problem as ClusterProblem {
       var failed = outcome.withLock(\.self)
       failed.errors = Set(problem.findings.filter { $0.severity == .error }.map(\.code))
-      failed.status = [.usage: 64, .configuration: 78][problem.cause] ?? 1
+      failed.status = [.usage: 64, .unreachable: 69, .configuration: 78][problem.cause] ?? 1
       return (failed, problem.description)
     }
     return (outcome.withLock(\.self), "")
