@@ -137,7 +137,7 @@ struct StepCompiler {
     let count: Int
     switch file.content {
     case .bytes(let bytes): (content, count) = (.bytes(bytes), bytes.count)
-    case .slot(let name): (content, count) = try slots.part(name)
+    case .slot(let name): (content, count) = try slots.part(slots.holds(file.path) ? file.path : name)
     }
     if case .descriptor = content {
       add(

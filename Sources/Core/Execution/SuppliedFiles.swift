@@ -13,7 +13,7 @@ struct SuppliedFiles: Sendable {
   /// - Throws: ``RunFailure`` if there is no supply, or it has lost a file.
   init(for steps: [Step], besides known: SlotValues, from supply: (any ProgramSupply)?) async throws(RunFailure) {
     for case .write(let change) in steps {
-      guard case .slot(let name) = change.file.content, !known.holds(name), !slots.holds(name) else { continue }
+      guard case .slot(let name) = change.file.content, !known.holds(name) else { continue }
       do throws(RunFailure) {
         guard let supply else {
           throw RunFailure(
@@ -23,7 +23,8 @@ struct SuppliedFiles: Sendable {
         }
         let (descriptor, count) = try await supply.open(name)
         descriptors.append(descriptor)
-        slots.set(name, descriptor, count: count)
+        // A descriptor is read once, so a second file with the same content has its own, under its path.
+        slots.set(slots.holds(name) ? change.file.path : name, descriptor, count: count)
         total += count
       } catch {
         close()
