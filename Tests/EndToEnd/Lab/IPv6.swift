@@ -28,7 +28,7 @@ extension OnTheLab {
       #expect(apply.status == 0, "\(apply.everything)")
       let status = try await someone.quorate("status")
       #expect(status.status == 0)
-      #expect(status.output.contains("https://[fd00:77::10]:2379"))
+      #expect(status.output.contains(" [fd00:77::10]:2379 "))
       #expect(try await someone.quorate("plan", "--detailed-exit-code").status == 0)
       let verify = try await someone.quorate("verify")
       #expect(verify.status == 0, "\(verify.everything)")
