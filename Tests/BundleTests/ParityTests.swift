@@ -52,7 +52,7 @@ import Testing
     Row("export kubeadm") { cluster, _ in try await cluster.externalEtcd() },
     Row("export certs --to pki") { try await $0.exportCertificates(toFolder: $1.path("pki")) },
     Row("images list") { cluster, _ in try await cluster.images() },
-    Row("images load cluster.yaml", refusal: "images") { try await $0.loadImages(from: $1.path("cluster.yaml")) },
+    Row("images load no.tar", refusal: "images") { try await $0.loadImages(from: $1.path("no.tar")) },
     Row("adopt 127.0.0.1:1 -f adopted.yaml", refusal: "transport") { _, _ in
       try await ManagedCluster(logins: [HostEndpoint(host: "127.0.0.1", port: 1)]).adopt()
     },
@@ -97,13 +97,17 @@ import Testing
       return try #require(cluster.spec.hosts.count == 2)
     },
     Row("member move-leader infra1 !") { cluster, _ in try await cluster.perform(.moveLeader(to: "infra1")) },
-    Row("member remove infra1 !") { cluster, _ in try await cluster.removeMembers(["infra1"]) },
-    Row("member replace infra0 infra2=127.0.0.1 --entry OTHER !") { cluster, local in
+    Row("member replace infra1 infra2=127.0.0.1 --entry OTHER !") { cluster, local in
       let new = try #require(NewMember(name: "infra2", address: .loopbackV4, entry: local.entry(2)))
-      return try await cluster.replaceMember("infra0", with: new)
+      return try await cluster.replaceMember("infra1", with: new)
     },
-    Row("member pause infra2 !") { cluster, _ in try await cluster.perform(.pauseMember("infra2")) },
-    Row("member resume infra2 !") { cluster, _ in try await cluster.perform(.resumeMember("infra2")) },
+    Row("member remove infra2 !") { cluster, _ in try await cluster.removeMembers(["infra2"]) },
+    Row("member replace infra0 infra1=127.0.0.1 !", refusal: "usage.only-member") { cluster, _ in
+      try await cluster.replaceMember(
+        "infra0", with: try #require(NewMember(name: "infra1", address: .loopbackV4, entry: nil)))
+    },
+    Row("member pause infra0 !") { cluster, _ in try await cluster.perform(.pauseMember("infra0")) },
+    Row("member resume infra0 !") { cluster, _ in try await cluster.perform(.resumeMember("infra0")) },
     Row("reset --delete-data trial --no-backup", refusal: "run.not-confirmed") { cluster, _ in
       try await cluster.perform(.reset(ResetRequest(deletesData: true)))
     },

@@ -30,6 +30,15 @@ extension ManagedCluster {
           + "configuration, and quorate apply repairs the member")
       throw ClusterProblem([failure], now: ClusterProblem.nothingDone)
     }
+    guard spec.hosts.map(\.name) != [old] else {
+      let failure = RunFailure(
+        code: "usage.only-member", what: "\(old) is the only member, and cannot be replaced in one step",
+        why: "a replacement needs a member that stays",
+        fix:
+          "set `allowEvenMembers: true`, add the new member (quorate member add NAME=ADDRESS), then remove \(old). If "
+          + "its data is lost, put the new host into the configuration, and run quorate restore FILE")
+      throw ClusterProblem([failure], now: ClusterProblem.nothingDone)
+    }
     let (isOldThere, isNewThere) = (spec.hosts.contains { $0.name == old }, try isKnown(new))
     // If it was removed from the configuration before, an even number of hosts remains.
     if !isNewThere, !spec.hosts.count.isMultiple(of: 2), !spec.allowEvenMembers { try expect(host: old) }

@@ -180,6 +180,10 @@ extension ExplanationSubject {
       `quorate plugins lock` found no configuration that says which plugins are in use.
       fix: Name the configuration with `-f`, or name the plugins.
 
+      usage.only-member
+      The only member of a cluster cannot be replaced in one step.
+      fix: Add the new member, then remove the old one. If its data is lost, restore a snapshot onto the new host.
+
       usage.other-address
       The configuration already has a host of this name, at another address. A member keeps its name and its address.
       fix: Give the new member another name.
