@@ -84,7 +84,7 @@ import Testing
     .alarmCause: "alarm.any",
     .snapshot(.other): "snapshot.other-cluster",
     .configuration(.yaml): "config.yaml.syntax",
-    .configuration(.other): "config.changed",
+    .configuration(.other): "config.changed config.unknown-key",
     .plugin: "plugin.any",
     .controlPlane: "control-plane.differs",
     .usage: "usage.any",

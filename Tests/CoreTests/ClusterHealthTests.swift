@@ -209,6 +209,8 @@ import Testing
       let refusals = await run.assessment.differingData(beforeRestartsOf: plan, cluster([5, 6, 5]))
       #expect(refusals.map(\.code) == (restarts ? ["etcd.hashes-differ"] : []))
       #expect(await run.assessment.differingData(beforeRestartsOf: plan, cluster([5, 5, 5])).isEmpty)
+      plan.spec.extraArguments = [EtcdArgument(name: "feature-gates", value: "InitialCorruptCheck=false")]
+      #expect(await run.assessment.differingData(beforeRestartsOf: plan, cluster([5, 6, 5])).isEmpty)
     }
   }
 
@@ -225,6 +227,13 @@ import Testing
       await trial.execution.moveLeader(awayFrom: "infra0", .update, sparing: [], cluster([5, 6, 5]))
       #expect(trial.member.asked == [ObservedClusters.id(3), ObservedClusters.id(3)])
     }
+  }
+
+  @Test func `A member that differs from the majority is not made the leader on request`() {
+    var input = PlannerInputs().input(isFounded: true)
+    input.observation = cluster([5, 6, 5])
+    #expect(Planner(input).plan(.moveLeader(to: "infra1")).findings.map(\.code) == ["etcd.hashes-differ"])
+    #expect(!Planner(input).plan(.moveLeader(to: "infra2")).isRefused)
   }
 
   @Test func `Hashes cannot be compared if revision, compact revision or version differ`() {

@@ -40,6 +40,11 @@ extension ClusterAssessment {
   func differingData(beforeRestartsOf plan: Plan, _ observation: ClusterObservation) async -> [Finding] {
     // Such a plan may remove the wrong member first, and checks what new members copy.
     guard !plan.stages.contains(where: { $0.rules.contains(.changesMembers) }) else { return [] }
+    let isUnchecked = plan.spec.extraArguments.contains { flag in
+      ["experimental-initial-corrupt-check=false", "InitialCorruptCheck=false"].contains(
+        where: "\(flag.name)=\(flag.value)".contains)
+    }
+    if isUnchecked { return [] }
     let rolling = plan.stages.filter { if case .oneAtATime = $0.rollout { true } else { false } }.flatMap(\.hosts)
     let restarted = rolling.filter { $0.steps.contains { $0.awaitsHealth && $0.stopsMember } }.map(\.host)
     guard let first = restarted.first, var finding = await aligningHashes(of: observation).hashesDiffer else {

@@ -110,7 +110,7 @@ extension PlanExecution {
     }
     if let fix = trouble.logged?.fix(then: "run the same command again"), !fix.isEmpty { failure.fix = fix }
     guard trouble.isDataRefused, startsMembersOnTheirData(stage) else { return }
-    let health = ClusterHealth(await observe())
+    let health = ClusterHealth(await assessment.aligningHashes(of: await observe(), isFresh: true))
     failure.fix = health.rebuilding(session.host.name)
     if !health.hasQuorum { failure.fix += "; if too many members cannot read their data: quorate restore --help" }
   }

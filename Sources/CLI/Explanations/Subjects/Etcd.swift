@@ -80,7 +80,8 @@ extension ExplanationSubject {
       Until they agree, no member joins, because it could copy the wrong data. None is restarted either: etcd would not
       start again.
       fix: Rebuild the member that differs from the majority: `quorate member rebuild NAME`. Without a majority, first
-      compare a snapshot of each member: `quorate snapshot save --from NAME`, `quorate snapshot diff FILE FILE`.
+      compare a snapshot of each member: `quorate snapshot save --from NAME`, `quorate snapshot diff FILE FILE`. If a
+      good member does not start beside the wrong one, see `docs/operations/rebuild-a-member.md`.
 
       etcd.history
       The history of all keys is dropped. Reading an older revision fails afterwards. Every key keeps its value.

@@ -6,7 +6,7 @@ struct MoveLeader: Operation {
   static let goal = Goal.moveLeader
 
   var traits: OperationTraits {
-    OperationTraits(allowsUnreachableHosts: true, isSettled: host != nil)
+    OperationTraits(comparesHashes: host != nil, allowsUnreachableHosts: true, isSettled: host != nil)
   }
 
   func relevance(of finding: Finding, in cluster: PlanInput) -> Relevance {
@@ -34,6 +34,11 @@ struct MoveLeader: Operation {
         Finding(
           .error, code: "etcd.no-candidate", host: target, what: "\(target) cannot lead",
           why: "it is not a serving member with a vote", fix: "choose one of \(names.joined(separator: ", "))"))
+    } else if let target, cluster.observation.oddMembers.contains(target),
+      var differing = cluster.observation.hashesDiffer
+    {
+      differing.what = "\(target) must not lead, as new members copy the leader: \(differing.what)"
+      findings.append(differing)
     } else if serving.count < 2 {
       findings.append(
         Finding(
