@@ -1,7 +1,8 @@
-/// A length of time as Go's `time.ParseDuration` reads it (`8760h`, `1h30m`, `90s`, `1.5h`), in whole seconds.
-enum GoDuration {
+/// A length of time as Go's `time.ParseDuration` reads it (`8760h`, `1h30m`, `90s`, `1.5h`), or in days and weeks
+/// (`30d`, `2w`). It is a whole number of seconds.
+package enum GoDuration {
   /// Why a text is not a duration.
-  struct Fault: Error, Equatable {
+  package struct Fault: Error, Equatable {
     /// Continues a sentence that begins with the text: `which …`.
     var what: String
     var fix: String
@@ -9,18 +10,18 @@ enum GoDuration {
 
   private static let unitsInNanoseconds: [String: Int64] = [
     "ns": 1, "us": 1000, "µs": 1000, "μs": 1000, "ms": 1_000_000, "s": 1_000_000_000, "m": 60 * 1_000_000_000,
-    "h": 3600 * 1_000_000_000,
+    "h": 3600 * 1_000_000_000, "d": 86_400 * 1_000_000_000, "w": 604_800 * 1_000_000_000,
   ]
 
-  private static let hoursOfOtherUnits: [String: Int64] = [
-    "d": 24, "day": 24, "days": 24, "w": 168, "week": 168, "weeks": 168, "mo": 730, "month": 730, "months": 730,
-    "y": 8760, "yr": 8760, "year": 8760, "years": 8760,
+  private static let daysOfOtherUnits: [String: Int64] = [
+    "day": 1, "days": 1, "week": 7, "weeks": 7, "mo": 30, "month": 30, "months": 30, "y": 365, "yr": 365, "year": 365,
+    "years": 365,
   ]
 
-  private static let general = "write it as Go does, in hours, minutes and seconds: `8760h`, `1h30m`, `90s`"
+  private static let general = "write it in days, hours, minutes and seconds: `365d`, `1h30m`, `90s`"
 
   /// Reads a text.
-  static func seconds(_ text: String) throws(Fault) -> Int64 {
+  package static func seconds(_ text: String) throws(Fault) -> Int64 {
     var rest = Substring(text)
     var isNegative = false
     if let sign = rest.first, sign == "-" || sign == "+" {
@@ -48,7 +49,7 @@ enum GoDuration {
       }
       guard let part = nanosecondsOf(whole: whole, fraction: fraction, unit: nanoseconds),
         case let (sum, overflow) = total.addingReportingOverflow(part), !overflow
-      else { throw Fault(what: "which is longer than Go can count (292 years)", fix: general) }
+      else { throw Fault(what: "which is longer than 292 years", fix: general) }
       total = sum
     }
     guard total % 1_000_000_000 == 0 else {
@@ -63,17 +64,12 @@ enum GoDuration {
       return Fault(what: "which has no unit", fix: "write the unit: `\(count)h` for hours, `\(count)s` for seconds")
     }
     if unitsInNanoseconds[name] != nil {
-      return Fault(what: "which Go does not read", fix: "write it without spaces, in small letters: `\(count)\(name)`")
-    }
-    if let hours = hoursOfOtherUnits[name] {
-      let suggestion = Int64(count).flatMap { number in
-        let (product, overflow) = number.multipliedReportingOverflow(by: hours)
-        return overflow ? nil : "`\(product)h`"
-      }
-      let kind = hours == 24 ? "days" : hours == 168 ? "weeks" : hours == 730 ? "months" : "years"
       return Fault(
-        what: "and \(kind) are not units here, because their length varies",
-        fix: "write hours: \(suggestion ?? "`24h` is a day, `8760h` are 365 days")")
+        what: "whose unit is misspelled", fix: "write it without spaces, in small letters: `\(count)\(name)`")
+    }
+    if let days = daysOfOtherUnits[name] {
+      let suggestion = Int32(count).map { "`\(Int64($0) * days)d`" }
+      return Fault(what: "and `\(name)` is not a unit here", fix: "write days: \(suggestion ?? "`365d` are a year")")
     }
     return Fault(what: "and `\(unit.prefix(20))` is not a unit of time", fix: general)
   }

@@ -92,7 +92,7 @@ private struct JSONSchemaWriter {
       return unlessReference(
         [
           ("type", .list((["string", "integer"] + (isOverlay ? ["null"] : [])).map(JSONText.string))),
-          ("pattern", .string(#"^[+-]?(0|(([0-9]+(\.[0-9]*)?|\.[0-9]+)(ns|us|µs|μs|ms|s|m|h))+)$"#)),
+          ("pattern", .string(#"^[+-]?(0|(([0-9]+(\.[0-9]*)?|\.[0-9]+)(ns|us|µs|μs|ms|s|m|h|d|w))+)$"#)),
           ("minimum", .integer(0)), ("maximum", .integer(0)),
         ], summary)
     case .plugin(let kind): return plugin(kind, isOverlay: isOverlay, summary: summary)

@@ -160,8 +160,7 @@ private struct ReferencePageWriter {
     - **path**: a path on your machine. A relative one starts from the configuration file's folder, `~/` from your home.
     - **data folder**: an absolute path on the host, etcd's alone: not `/`, `/var` or another shared folder, not inside
       `/etc/kubernetes`.
-    - **length of time**: as Go writes it, in hours, minutes and seconds: `8760h`, `1h30m`, `90s`. Days and years are not
-      units, because their length varies.
+    - **length of time**: in weeks, days, hours, minutes and seconds: `365d`, `1h30m`, `90s`. Options take the same.
     """
 
   private func table(_ object: SchemaObject) -> String {
