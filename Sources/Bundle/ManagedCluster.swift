@@ -45,6 +45,11 @@ public struct ManagedCluster: Sendable {
   /// How many seconds connecting to a host may take; nil: the transport's own setting.
   public var connectTimeout: Double?
 
+  /// Whether calls that carry out a plan return when it is made. They take no lock, and change nothing.
+  public var isDryRun = false
+  /// The result of a dry run that somebody has reviewed. The same call plans again, and goes on only if it would do the same.
+  public var reviewedPlan: SavedPlan?
+
   /// Receives what happens, as it happens, on any thread.
   public var onEvent: @Sendable (ClusterEvent) -> Void = { _ in }
   /// Decides before anything is changed. Return false to refuse, or throw a `RunFailure` that says why.

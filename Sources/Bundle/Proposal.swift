@@ -39,7 +39,9 @@ extension ManagedCluster {
   ) async throws(ClusterProblem) {
     let proposal = Proposal(content: content)
     var refusal = RunFailure(code: "run.not-confirmed", what: "the plan was not approved", why: "")
-    if let approve {
+    if isDryRun {
+      (refusal.why, refusal.fix) = ("it is a dry run, and this has no plan to show", "leave out --dry-run")
+    } else if let approve {
       do { if try await approve(proposal) { return } } catch let failure as RunFailure { refusal = failure } catch {
         refusal.why = "\(error)"
       }

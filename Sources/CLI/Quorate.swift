@@ -31,7 +31,8 @@ struct Quorate: AsyncParsableCommand {
       CommandGroup(
         name: "Setup",
         subcommands: [
-          PlanCommand.self, ApplyCommand.self, RunCommand.self, PipelinesCommand.self, ExportCommand.self,
+          PlanCommand.self, ShowCommand.self, ApplyCommand.self, RunCommand.self, PipelinesCommand.self,
+          ExportCommand.self,
           ImagesCommand.self, BundleCommand.self,
         ]),
       CommandGroup(
@@ -40,7 +41,8 @@ struct Quorate: AsyncParsableCommand {
       CommandGroup(
         name: "Maintenance",
         subcommands: [
-          MemberCommand.self, CertsCommand.self, UpgradeCommand.self, DefragCommand.self, AlarmsCommand.self,
+          MemberCommand.self, CertsCommand.self, UpgradeCommand.self, RollCommand.self, DefragCommand.self,
+          AlarmsCommand.self,
           UnlockCommand.self, ResetCommand.self,
         ]),
       CommandGroup(name: "Backup", subcommands: [SnapshotCommand.self, RestoreCommand.self]),
@@ -68,6 +70,11 @@ struct Quorate: AsyncParsableCommand {
         try await asynchronous.run()
       } else {
         try command.run()
+      }
+      // What a command has done to a cluster is done, whoever reads of it.
+      if let failure = StandardOutput.failure, (command as? any ChangingCommand)?.execution.onlyPlans != false {
+        ProblemReport(console: Console(format: .text)).report(failure, now: "")
+        throw ExitStatus.failed.code
       }
     } catch {
       let message = fullMessage(for: error)

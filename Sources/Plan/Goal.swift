@@ -32,6 +32,7 @@ public enum Goal: Sendable, Hashable {
   package static let pauseMember = Goal.named("pause-member")
   package static let resumeMember = Goal.named("resume-member")
   package static let restoreObjects = Goal.named("restore-objects")
+  package static let roll = Goal.named("roll")
 
   /// The goals that have a pipeline of their own, and whose stages a configuration's pipelines may choose from.
   public static let withPipelines: [Goal] = [.bootstrap]
@@ -41,7 +42,7 @@ extension Goal: RawRepresentable, Codable, CaseIterable {
   /// Every goal that a verb has.
   public static let allCases: [Goal] = [
     .bootstrap, .moveLeader, .reset, .renew, .rotateCA, .addMember, .removeMember, .replaceMember, .defragment, .disarm,
-    .restore, .undoRestore, .upgrade, .pauseMember, .resumeMember, .restoreObjects,
+    .restore, .undoRestore, .upgrade, .pauseMember, .resumeMember, .restoreObjects, .roll,
   ]
 
   /// Reads what ``rawValue`` writes.
@@ -88,6 +89,7 @@ extension Goal {
     case .pauseMember: [.pausing]
     case .resumeMember: [.starting]
     case .restoreObjects: [.snapshot, .objects]
+    case .roll: [.preparing, .rolling, .rolled]
     case .bootstrap, .addMember, .removeMember, .replaceMember, .named:
       [
         .resuming, .service, .files, .founding, .hardening, .starting, .snapshot, .removing, .joining, .controlPlane,

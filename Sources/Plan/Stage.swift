@@ -174,6 +174,8 @@ extension Stage.ID {
   package static let reconnecting = Stage.ID.named("reconnecting")
   package static let pausing = Stage.ID.named("pausing")
   package static let objects = Stage.ID.named("objects")
+  package static let rolling = Stage.ID.named("rolling")
+  package static let rolled = Stage.ID.named("rolled")
 
   /// Whether members come or go by it.
   public var changesMembers: Bool { StageKind.of(self).rules.contains(.changesMembers) }

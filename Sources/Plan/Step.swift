@@ -39,6 +39,12 @@ public enum Step: Sendable, Codable, Hashable {
   /// Brings the snapshot that is restored onto the host.
   case receive(SnapshotUpload)
 
+  /// Reboots the host, and waits until it is back.
+  package static let reboot = Step.execute(
+    HostCommand(
+      ["sh", "-c", "if command -v systemctl >/dev/null; then systemctl reboot; else reboot; fi 2>&1"],
+      summary: "reboot the host, and wait until it is back"))
+
   /// Whether it waits until the member is healthy.
   package var awaitsHealth: Bool { if case .awaitHealth = self { true } else { false } }
 
@@ -55,7 +61,7 @@ public enum Step: Sendable, Codable, Hashable {
   package var stopsMember: Bool {
     switch self {
     case .awaitHealth(_, _, let restarted, _, _): restarted
-    case .etcd(.remove): true
+    case .etcd(.remove), .reboot: true
     case .etcd(let change): change.isDisruptive
     default: false
     }

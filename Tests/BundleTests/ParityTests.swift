@@ -56,6 +56,10 @@ import Testing
     Row("adopt 127.0.0.1:1 -f adopted.yaml", refusal: "transport") { _, _ in
       try await ManagedCluster(logins: [HostEndpoint(host: "127.0.0.1", port: 1)]).adopt()
     },
+    Row("health --can-stop infra0", refusal: "gate.closed") { cluster, _ in try await cluster.checkCanStop("infra0") },
+    Row("roll --yes -- true", refusal: "gate.closed") { cluster, _ in
+      try await cluster.perform(.roll(RollRequest(command: ["true"])))
+    },
     Row("unlock") { cluster, _ in try await cluster.unlock() },
     Row("defrag !") { cluster, _ in try await cluster.perform(.defragment([], compacting: false)) },
     Row("upgrade --to 3.7.0 !", refusal: "upgrade") { cluster, _ in try await cluster.upgrade(to: Version(3, 7, 0)) },
@@ -142,7 +146,8 @@ import Testing
     let words = row.words.split(separator: " ").flatMap { word in
       word == "!" ? ["--yes", "--accept-downtime", "--no-backup"] : [entries[word] ?? String(word)]
     }
-    let result = await local.run([LocalCluster.quorate] + words + ["-o", "json"])
+    let options = words.prefix { $0 != "--" }
+    let result = await local.run([LocalCluster.quorate] + options + ["-o", "json"] + words.dropFirst(options.count))
     var outcome = Outcome(status: -1)
     if case .ended(.exited(let status)) = result.ending { outcome.status = Int32(status) }
     for bytes in result.output.split(separator: 10) {

@@ -167,3 +167,15 @@ private struct NoPlugin: CertIssuer, ServiceManager, ManifestWriter, Certificate
     throw none
   }
 }
+
+extension PlanExecution {
+  /// An execution on connections that a test has made.
+  init(
+    plan: Plan, settings: RunSettings, sessions: [String: HostSession], stop: StopSignal,
+    selectedObjects: SelectedObjects? = nil
+  ) {
+    let connections = ClusterSession(
+      transport: settings.plugins.transport, connectSeconds: nil, holder: settings.holder, sessions: sessions)
+    self.init(plan: plan, settings: settings, connections: connections, stop: stop, selectedObjects: selectedObjects)
+  }
+}

@@ -42,7 +42,10 @@ extension Operator {
       exec 9>&1
       quorate() {
         echo "\$ quorate $*" >&9
-        case $("$0" "$@" --help) in *"-y, --yes"*) set -- "$@" --yes ;; esac
+        case " $* " in
+        *" -- "*) verb=$1; shift; set -- "$verb" --yes "$@" ;;
+        *) case $("$0" "$@" --help) in *"-y, --yes"*) set -- "$@" --yes ;; esac ;;
+        esac
         "$0" "$@" 9>&-
       }
       """#

@@ -27,7 +27,7 @@ extension ManagedCluster {
 
   /// The request, once the hosts that it names are known to exist.
   func checked(_ request: PlanRequest) throws(ClusterProblem) -> PlanRequest {
-    if let member = request.traits.member { try expect(host: member) }
+    for host in [request.traits.member].compactMap(\.self) + request.traits.hosts { try expect(host: host) }
     if case .renew(let renewal) = request { try expect(hostsOrNodes: renewal.hosts ?? []) }
     guard case .reset(var reset) = request, let hosts = reset.hosts else { return request }
     let known = spec.hosts.map(\.name)

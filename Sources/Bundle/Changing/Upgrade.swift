@@ -14,7 +14,7 @@ extension ManagedCluster {
     let edit = target.edit(to: version)
     defer { if edit?.isWritten == true, edit?.isEmpty == false { spec = target.spec } }
     let change = try await target.perform(.upgrade(UpgradeRequest(etcd: etcd)), writing: edit)
-    spec = target.spec
+    if !isDryRun { spec = target.spec }
     return change
   }
 

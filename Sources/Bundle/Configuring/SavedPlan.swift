@@ -11,8 +11,10 @@ public struct SavedPlan: Sendable, Codable {
   var baseFolder: String?
   /// What it was made from. Nil likewise.
   package var configuration: ConfigurationReference?
+  /// What it was made for; nil: for `apply`.
+  var request: PlanRequest?
 
-  private enum CodingKeys: CodingKey { case baseFolder, configuration }
+  private enum CodingKeys: CodingKey { case baseFolder, configuration, request }
 
   init(_ plan: Plan, baseFolder: String?, configuration: ConfigurationReference?) {
     self.plan = plan
@@ -26,6 +28,7 @@ public struct SavedPlan: Sendable, Codable {
     let fields = try decoder.container(keyedBy: CodingKeys.self)
     baseFolder = try fields.decodeIfPresent(String.self, forKey: .baseFolder)
     configuration = try fields.decodeIfPresent(ConfigurationReference.self, forKey: .configuration)
+    request = try fields.decodeIfPresent(PlanRequest.self, forKey: .request)
   }
 
   /// Writes what ``init(from:)`` reads.
@@ -34,11 +37,23 @@ public struct SavedPlan: Sendable, Codable {
     var fields = encoder.container(keyedBy: CodingKeys.self)
     try fields.encodeIfPresent(baseFolder, forKey: .baseFolder)
     try fields.encodeIfPresent(configuration, forKey: .configuration)
+    try fields.encodeIfPresent(request, forKey: .request)
   }
 
   /// Writes it to a new file, or over an earlier plan.
   public func write(to path: String) throws {
-    try OperatorFiles().replace(SecretBytes(try RecordText.json(self)), at: path, mode: 0o600)
+    // Of any other file, such as the configuration, there may be no other copy.
+    if let old = try? OperatorFiles().read(path, limit: 16 << 20), !old.isEmpty,
+      old.first != UInt8(ascii: "{") || ThisMachine.absolute(path) == configuration?.file
+    {
+      throw RunFailure(
+        code: "operator.file", what: "\(path) is not a plan, and is not overwritten", why: "",
+        fix: "name another file with --out")
+    }
+    // On one line: files' contents are lists of numbers.
+    let encoder = JSONEncoder()
+    encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
+    try OperatorFiles().replace(SecretBytes(Array(try encoder.encode(self)) + [10]), at: path, mode: 0o600)
   }
 
   /// Reads a plan.
@@ -59,6 +74,72 @@ public struct SavedPlan: Sendable, Codable {
         why: "it cannot be read as a plan", fix: "make it again: quorate plan --out \(path)")
     ])
   }
+
+  /// The plan for use in another folder, if the one where it was made is gone, as that of a finished job in CI is. Paths
+  /// below the old folder are then below the new one.
+  package func movedIfGone(to folder: String) -> SavedPlan {
+    guard let old = baseFolder, !OperatorFiles().exists(old) else { return self }
+    func moved(_ path: String) -> String { path.hasPrefix(old + "/") ? folder + path.dropFirst(old.count) : path }
+    var saved = self
+    saved.baseFolder = folder
+    saved.configuration = configuration.map {
+      ConfigurationReference(
+        file: moved($0.file), environment: $0.environment, pluginFolders: $0.pluginFolders.map(moved))
+    }
+    saved.plan.spec.pluginFolders = plan.spec.pluginFolders.map(moved)
+    saved.plan.spec.pluginLock = plan.spec.pluginLock.map(moved)
+    saved.plan.spec.authority.certificateFile = plan.spec.authority.certificateFile.map(moved)
+    saved.plan.spec.authority.keyFile = plan.spec.authority.keyFile.map(moved)
+    saved.plan.spec.installation?.bundleFile = plan.spec.installation?.bundleFile.map(moved)
+    if case .existing(let certificate, .operatorFile(let key)) = plan.authority {
+      saved.plan.authority = .existing(certificate: certificate, key: .operatorFile(moved(key)))
+    }
+    return saved
+  }
+
+  /// - Throws: ``ClusterProblem`` if options name another configuration than its own. They would be ignored.
+  package func expect(madeFrom given: ConfigurationReference) throws(ClusterProblem) {
+    func name(_ path: String) -> Substring? { path.split(separator: "/").last }
+    guard let own = configuration else { return }
+    var isOwnFile = [ConfigurationFile.defaultName, ConfigurationFile.standardInput].contains(given.file)
+    if !isOwnFile {
+      // It may be in another folder by now, so its hosts decide. Without its variables it cannot be read.
+      var named = given
+      named.environment = own.environment
+      let hosts = { (spec: ClusterSpec) in [spec.name] + spec.hosts.map(\.peerURL) }
+      isOwnFile =
+        PluginFinder().read(named).spec.map { hosts($0) == hosts(plan.spec) }
+        ?? (ThisMachine.absolute(given.file) == own.file)
+    }
+    let hasOwnPlugins = Set(given.pluginFolders.map(name)).isSubset(of: plan.spec.pluginFolders.map(name))
+    guard !isOwnFile || !hasOwnPlugins || given.environment != nil && given.environment != own.environment else {
+      return
+    }
+    let failure = RunFailure(
+      code: "usage.other-plan", what: "the saved plan is for another configuration",
+      why: "it was made from \(own.file)" + (own.environment.map { ", environment \($0)" } ?? ""),
+      fix: "check that it is the right plan; it needs no -f, -e or --plugin-dir")
+    throw ClusterProblem([failure])
+  }
+
+  /// - Throws: ``ClusterProblem`` unless it was saved for this request.
+  func expect(_ asked: PlanRequest) throws(ClusterProblem) {
+    guard (request ?? .bootstrap) != asked else { return }
+    let failure = RunFailure(
+      code: "usage.other-plan", what: "the saved plan is for another command",
+      why: plan.goal == asked.goal ? "it was made with other arguments" : "it is a plan for \(plan.goal.rawValue)",
+      fix: "give --plan to the command that saved it, with the same arguments; `quorate show FILE` prints it")
+    throw ClusterProblem([failure])
+  }
+
+  /// - Throws: ``ClusterProblem`` unless a new plan does the same.
+  func expect(_ new: Plan) throws(ClusterProblem) {
+    guard let difference = PlanOutline(new).difference(from: PlanOutline(plan)) else { return }
+    let failure = RunFailure(
+      code: "plan.outdated", what: "the plan is no longer the one that was saved", why: difference,
+      fix: "save and review a new one: the same command, with --out instead of --plan")
+    throw ClusterProblem([failure])
+  }
 }
 
 extension ManagedCluster {
@@ -66,6 +147,7 @@ extension ManagedCluster {
   ///
   /// - Throws: ``ClusterProblem`` if a secret that the plan refers to cannot be read.
   public init(_ saved: SavedPlan, finder: PluginFinder = PluginFinder()) throws(ClusterProblem) {
+    try saved.expect(.bootstrap)
     var loader = finder.configurationLoader
     loader.workingFolder = saved.baseFolder ?? loader.workingFolder
     let (plan, findings) = loader.readingSecrets(of: saved.plan)
@@ -77,5 +159,12 @@ extension ManagedCluster {
   /// One of this cluster's plans, ready to be written to a file.
   public func saving(_ plan: Plan) -> SavedPlan {
     SavedPlan(plan, baseFolder: baseFolder, configuration: reference?.absolute)
+  }
+
+  /// The plan of a dry run, ready to be written to a file, and to be given to ``reviewedPlan`` later.
+  public func saving(dryRun change: ClusterChange) -> SavedPlan {
+    var saved = saving(change.plan)
+    saved.request = change.request == .bootstrap ? nil : change.request
+    return saved
   }
 }

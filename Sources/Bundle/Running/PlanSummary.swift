@@ -30,9 +30,13 @@ package struct PlanCounts {
 
   /// `55 added, 9 changed, 12 certificates issued.`; removals are mentioned only if there were any.
   var doneText: String {
-    "\(additions) added, \(changes) changed, " + (removals == 0 ? "" : "\(removals) removed, ")
+    guard changesFiles else { return "done on \(hosts == 1 ? "1 host" : "\(hosts) hosts")." }
+    return "\(additions) added, \(changes) changed, " + (removals == 0 ? "" : "\(removals) removed, ")
       + "\(certificatesText) issued."
   }
+
+  /// Whether there is anything to count but hosts.
+  package var changesFiles: Bool { additions + changes + removals + certificates > 0 }
 
   /// `1 certificate`, `12 certificates`.
   package var certificatesText: String { certificates == 1 ? "1 certificate" : "\(certificates) certificates" }

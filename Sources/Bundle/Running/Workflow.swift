@@ -4,6 +4,8 @@ internal import QuorateCore
 struct Workflow: Sendable {
   let managed: ManagedRun
   private(set) var request: PlanRequest
+  /// The request before hosts were asked about it.
+  private let asked: PlanRequest
   /// Which part of the goal; nil: all of it.
   let selection: StageSelection?
   /// What becomes of the configuration's file when the plan is carried out; nil: nothing.
@@ -18,7 +20,7 @@ struct Workflow: Sendable {
   private var unwritten: Diagnostics?
 
   init(_ managed: ManagedRun, _ request: PlanRequest, _ selection: StageSelection? = nil) {
-    (self.managed, self.request, self.selection) = (managed, request, selection)
+    (self.managed, self.request, asked, self.selection) = (managed, request, request, selection)
   }
 
   var cluster: ManagedCluster { managed.cluster }
@@ -34,7 +36,8 @@ struct Workflow: Sendable {
   ///
   /// - Parameter seen: A survey that was made under the locks; nil: they are taken now.
   consuming func carryOut(from seen: ManagedRun.Survey? = nil) async throws -> ClusterChange {
-    var survey = if let seen { seen } else { try await managed.survey(for: request, locking: true) }
+    try cluster.reviewedPlan?.expect(asked)
+    var survey = if let seen { seen } else { try await managed.survey(for: request, locking: !cluster.isDryRun) }
     request = try await managed.completed(request, survey)
     survey = try await managed.run.lookingAtControlPlane(survey, for: request)
     return try await finish(try await managed.plan(request, selection, survey: survey), survey)
@@ -48,7 +51,7 @@ struct Workflow: Sendable {
       await managed.run.connect(to: saved.hosts).filter { failure in
         saved.spec.hosts.contains { $0.name == failure.host }
       })
-    try await managed.run.lock()
+    if !cluster.isDryRun { try await managed.run.lock() }
     try managed.check(await managed.run.check(saved))
     return try await finish(await managed.checkingIssuers(of: saved), nil)
   }
@@ -89,6 +92,13 @@ struct Workflow: Sendable {
     cluster.emit(.planned(plan))
     if let refusal = plan.refusal(changedBefore: changedBefore) { throw ClusterProblem(state, refusal) }
     cluster.warn(plan.findings)
+    if cluster.isDryRun {
+      let health = judged?.health ?? ClusterHealth(ClusterObservation(members: []))
+      let summary = plan.isEmpty ? plan.nothingToDoText : "This was a dry run: nothing was changed."
+      return ClusterChange(plan: plan, report: nil, health: health, summary: summary, request: asked)
+    }
+    // If nothing is left to do, no review is needed.
+    if !plan.isEmpty { try cluster.reviewedPlan?.expect(plan) }
     if plan.isEmpty, let survey, let judged {
       writeConfiguration(now: "the members are as they should be")
       if plan.looksAtHealth { _ = try await checkKubernetes(in: survey, after: plan, state: state) }
@@ -126,7 +136,7 @@ struct Workflow: Sendable {
       guard !interruption.stop.isRequested else { throw interrupted(report, plan) }
       doneBefore.append(
         plan.onlyInstalls ? "what the hosts lacked is installed" : "what an interrupted run left is finished")
-      guard isSaved else { return nil }
+      guard isSaved || cluster.reviewedPlan != nil else { return nil }
       interruption.end()
       let done =
         plan.onlyInstalls ? "The hosts have what they need now." : "What the interrupted run had left is finished."
@@ -155,7 +165,7 @@ struct Workflow: Sendable {
   ///
   /// - Parameter now: How the cluster is.
   private mutating func writeConfiguration(now: String) {
-    guard let change = change.take(), !change.isEmpty else { return }
+    guard !cluster.isDryRun, let change = change.take(), !change.isEmpty else { return }
     do { try change.write() } catch {
       unwritten = Diagnostics(failures: [error], now: now)
       return
@@ -185,7 +195,8 @@ struct Workflow: Sendable {
       ? "check the cluster: quorate status"
       : needsNewPlan
         ? "make another plan for what is missing: quorate apply"
-        : continuation.map { "continue: \($0)" } ?? "run the same command again: it does what is missing"
+        : continuation.map { "continue: \($0)" }
+          ?? "run the same command again\(cluster.reviewedPlan == nil ? "" : ", without --plan"): it does what is missing"
     return .interrupted(.unfinished, now: state.text, fix: fix)
   }
 }

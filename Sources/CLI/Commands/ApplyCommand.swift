@@ -18,12 +18,8 @@ struct ApplyCommand: ChangingCommand {
   @OptionGroup var execution: ExecutionOptions
   @OptionGroup var installation: InstallationOptions
 
-  @Option(
-    name: .long, help: "Carry out a plan saved by `quorate plan --out FILE`; refused if the hosts have changed since.")
-  var plan: String?
-
   func run() async throws {
-    var invocation = try plan.map(prepare(saved:)) ?? prepare("apply")
+    var invocation = try execution.plan.map(prepare(saved:)) ?? prepare("apply")
     installation.apply(to: &invocation.cluster)
     // Another plan follows this one, and should be read first.
     let next = invocation.cluster.savedPlan?.onlyResumes == true ? "quorate plan" : "quorate status"
@@ -35,10 +31,14 @@ struct ApplyCommand: ChangingCommand {
     // Until the plan says what it was made from.
     console.names(configuration.reference)
     do {
-      let saved = try SavedPlan.read(path)
+      let given = configuration.reference
+      let folder = ThisMachine.absolute(given.file).split(separator: "/").dropLast().map { "/" + $0 }.joined()
+      let saved = try SavedPlan.read(path).movedIfGone(to: folder)
+      try saved.expect(madeFrom: given)
       if let planned = saved.configuration { console.names(planned.seen(from: ThisMachine.workingFolder)) }
       let cluster = try ManagedCluster(saved, finder: PluginOptions([]).finder())
-      return Invocation(cluster, console, connection, journaled: "apply", showsDifferences: execution.diff)
+      return Invocation(
+        cluster, console, connection, journaled: execution.dryRun ? nil : "apply", showsDifferences: execution.diff)
     } catch { throw ProblemReport(console: console).report(error) }
   }
 }

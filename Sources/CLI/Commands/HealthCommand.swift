@@ -20,13 +20,31 @@ struct HealthCommand: ClusterCommand {
       """)
   var freshHashes = false
 
+  @Option(
+    name: .long,
+    help: ArgumentHelp("Only ask whether this host may stop or reboot now: exits with 0 if it may.", valueName: "host"))
+  var canStop: String?
+
   @OptionGroup var configuration: ConfigurationOptions
   @OptionGroup var connection: ConnectionOptions
   @OptionGroup var outputOptions: OutputOptions
   @OptionGroup var backupOptions: BackupOptions
 
+  func validate() throws {
+    let isAboutMore = freshHashes || backupOptions.store != nil || backupOptions.textfile != nil
+    if canStop != nil, isAboutMore || backupOptions.limits.isSet {
+      throw ValidationError("--can-stop takes no options about hashes, backups or metrics.")
+    }
+  }
+
   func run() async throws {
     let invocation = try begin("health", connection)
+    if let canStop {
+      try await invocation.call(summarizes: true) { try await $0.checkCanStop(canStop) }
+      let console = invocation.console
+      guard console.format == .json else { return console.result("\(canStop) may stop now.") }
+      return console.object("summary", [("outcome", .string("done")), ("host", .string(canStop))])
+    }
     try await invocation.call { cluster in
       let report = try await cluster.report(
         comparing: freshHashes ? .fresh : .cheap, store: backupOptions.store, limits: backupOptions.limits)

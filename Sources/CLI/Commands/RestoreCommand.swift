@@ -95,6 +95,12 @@ struct RestoreCommand: ChangingCommand {
   }
 
   func validate() throws {
+    if execution.out != nil || execution.plan != nil {
+      throw ValidationError("The plan of a restore cannot be saved; --dry-run prints it.")
+    }
+    if execution.dryRun, fromMember != nil {
+      throw ValidationError("--from-member has no dry run: its plan is made from a snapshot that it takes first.")
+    }
     if storing.store != nil, file == nil { throw ValidationError("--store says where a snapshot is: name it too.") }
     if undo, fromMember != nil || file != nil || through != nil || bumpRevision != nil {
       throw ValidationError("--undo takes no snapshot: it puts back what was there before.")

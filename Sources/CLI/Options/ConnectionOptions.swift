@@ -6,8 +6,8 @@ internal import QuorateBundle
 struct ConnectionOptions: ParsableArguments {
   @Option(
     name: .long,
-    help: "How many seconds connecting to a host may take. The default is the transport's own setting, or 10.")
-  var connectTimeout: Double?
+    help: "How long connecting to a host may take: 5s. The default is the transport's own setting, or 10s.")
+  var connectTimeout: SecondsArgument?
 
   @Flag(name: .long, help: "Ask for sudo's password once, on the terminal.")
   var askBecomePass = false
@@ -22,7 +22,7 @@ struct ConnectionOptions: ParsableArguments {
   var verbose = false
 
   func validate() throws {
-    if let connectTimeout, !(connectTimeout > 0 && connectTimeout <= 600) {
+    if let connectTimeout = connectTimeout?.seconds, !(connectTimeout > 0 && connectTimeout <= 600) {
       throw ValidationError("--connect-timeout takes 1 to 600 seconds, not \(connectTimeout).")
     }
     for (name, descriptor) in [("--become-pass-fd", becomePassFd), ("--key-pass-fd", keyPassFd)] {

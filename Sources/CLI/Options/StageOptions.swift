@@ -13,14 +13,17 @@ struct StageOptions: ParsableArguments {
   @Option(name: .long, help: "Not these parts, separated by commas.")
   var skip: String?
 
-  @Option(name: .long, help: "Only on these hosts, by name, separated by commas.")
-  var hosts: String?
+  @Option(
+    name: .long, parsing: .upToNextOption,
+    help: ArgumentHelp("Only on these hosts, separated by spaces or commas.", valueName: "host"))
+  var hosts: [String] = []
 
   /// Whether nothing is left out.
-  var isWhole: Bool { only == nil && from == nil && skip == nil && hosts == nil }
+  var isWhole: Bool { only == nil && from == nil && skip == nil && hosts.isEmpty }
 
   /// The selection of a pipeline.
   func selection(of name: String, in cluster: ManagedCluster) throws(ClusterProblem) -> StageSelection {
+    let hosts = hosts.isEmpty ? nil : hosts.joined(separator: ",")
     for (option, value) in [("--only", only), ("--from", from), ("--skip", skip), ("--hosts", hosts)]
     where value != nil && Self.list(value).isEmpty {
       let failure = RunFailure(

@@ -47,7 +47,8 @@ final class Console: Sendable {
   ///
   /// - Parameter hanging: How far its rest is indented if it is too long for the terminal; nil: it is not wrapped.
   func result(_ line: String, hanging: Int? = nil) {
-    write(resultsAreData ? line : shown(line, hanging), to: StandardOutput.descriptor)
+    guard let error = write(resultsAreData ? line : shown(line, hanging), to: StandardOutput.descriptor) else { return }
+    StandardOutput.note(error)
   }
 
   /// Prints an object of `--output json`.
@@ -128,13 +129,15 @@ final class Console: Sendable {
     return String(shown)
   }
 
-  private func write(_ line: String, to descriptor: Int32) {
+  /// - Returns: The system's error, if it could not be written.
+  @discardableResult
+  private func write(_ line: String, to descriptor: Int32) -> Int32? {
     live.withLock { shown in
       if !shown.isEmpty {
         put("\r\u{1B}[2K", to: STDERR_FILENO)
         shown = ""
       }
-      put(line + "\n", to: descriptor)
+      return put(line + "\n", to: descriptor)
     }
   }
 
@@ -143,15 +146,17 @@ final class Console: Sendable {
     return ioctl(STDERR_FILENO, UInt(TIOCGWINSZ), &size) == 0 && size.ws_col > 20 ? Int(size.ws_col) : 80
   }
 
-  private func put(_ text: String, to descriptor: Int32) {
+  @discardableResult
+  private func put(_ text: String, to descriptor: Int32) -> Int32? {
     let bytes = Array(text.utf8)
     var offset = 0
     while offset < bytes.count {
       let count = bytes[offset...].withUnsafeBytes { Glibc.write(descriptor, $0.baseAddress, $0.count) }
       if count < 0 && errno == EINTR { continue }
-      guard count > 0 else { return }
+      guard count > 0 else { return count < 0 ? errno : EIO }
       offset += count
     }
+    return nil
   }
 
   /// How text is highlighted, if the terminal can show it.

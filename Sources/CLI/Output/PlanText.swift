@@ -133,9 +133,10 @@ struct PlanText {
   var summary: String {
     guard !plan.isEmpty else { return plan.nothingToDoText }
     let counts = PlanCounts(plan)
-    return
-      "Plan: \(counts.additions) to add, \(counts.changes) to change, "
+    let files =
+      "\(counts.additions) to add, \(counts.changes) to change, "
       + (counts.removals == 0 ? "" : "\(counts.removals) to remove, ") + "\(counts.certificatesText) to issue, "
+    return "Plan: " + (counts.changesFiles ? files : "steps ")
       + "on \(counts.hosts) of \(plan.hosts.count) \(plan.hosts.count == 1 ? "host" : "hosts")."
       + (plan.leftOut.isEmpty ? "" : "\n" + plan.leftOutText)
   }

@@ -1,4 +1,5 @@
 internal import Glibc
+internal import QuorateBundle
 internal import Synchronization
 
 /// The standard output of this program, which a plugin in its process must not write into.
@@ -7,6 +8,20 @@ enum StandardOutput {
 
   /// Where results are written.
   static var descriptor: Int32 { own.withLock { $0 } }
+
+  private static let firstError = Mutex<Int32?>(nil)
+
+  /// Notes that a result could not be written. A reader that has gone, as `head` does, wants no more.
+  static func note(_ error: Int32) { firstError.withLock { if error != EPIPE { $0 = $0 ?? error } } }
+
+  /// Why a result is not complete; nil: it is.
+  static var failure: RunFailure? {
+    firstError.withLock(\.self).map {
+      RunFailure(
+        code: "operator.file", what: "cannot write to standard output", why: String(cString: strerror($0)),
+        fix: "the output is incomplete: do not use it")
+    }
+  }
 
   /// Keeps it for this program alone, from here on: what a library prints goes nowhere, as it does in a process of its own.
   static func keepFromPlugins() {

@@ -29,7 +29,9 @@ extension ChangingCommand {
     let console = outputOptions.begin(name)
     var cluster = try configuration.load(console)
     installing?.apply(to: &cluster)
-    return Invocation(cluster, console, connection, journaled: journaled ?? name, showsDifferences: execution.diff)
+    return Invocation(
+      cluster, console, connection, journaled: execution.onlyPlans ? nil : journaled ?? name,
+      showsDifferences: execution.diff)
   }
 
   /// The whole of a command that is one request.

@@ -23,7 +23,7 @@ struct Invocation {
       console: console, journal: journal, isVerbose: connection?.verbose == true, showsDifferences: showsDifferences,
       nodes: Set(cluster.spec.controlPlane.map(\.name)))
     self.cluster.secrets = connection?.secrets ?? ConnectionOptions.none
-    self.cluster.connectTimeout = connection?.connectTimeout
+    self.cluster.connectTimeout = connection?.connectTimeout?.seconds
     self.cluster.interruptions = Signals.listen
     self.cluster.reportsEachFailure = console.format == .json
     self.cluster.onEvent = reporter.report
@@ -70,7 +70,17 @@ struct Invocation {
       cluster.acceptsDowntime = options.acceptDowntime
       cluster.takesSnapshots = !options.noBackup
       cluster.approve = (confirmation ?? Confirmation(console, cluster: cluster.spec.name, yes: options.yes)).approve
-      do { finish(try await body(&cluster), next: next) } catch let problem as ClusterProblem {
+      cluster.isDryRun = options.onlyPlans
+      if let file = options.plan, cluster.savedPlan == nil { cluster.reviewedPlan = try SavedPlan.read(file) }
+      do {
+        let change = try await body(&cluster)
+        if let file = options.out { try cluster.saving(dryRun: change).write(to: file) }
+        let again = options.out.map {
+          change.plan.goal == .bootstrap
+            ? "quorate apply --plan \(ShellWord.quoted($0))" : "the same command with --plan \(ShellWord.quoted($0))"
+        }
+        finish(change, next: again ?? (options.dryRun ? "the same command without --dry-run" : next))
+      } catch let problem as ClusterProblem {
         reporter.finish()
         let status = ProblemReport(console: console).report(problem)
         // Programs get the summary only if the cluster is in order, as when just the file could not be written.

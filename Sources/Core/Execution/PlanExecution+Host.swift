@@ -90,6 +90,13 @@ extension PlanExecution {
     let steps: [Step]
     switch segment {
     case .program(let own): steps = own
+    case .reboot(let command):
+      guard let session = sessions[host] else { return .failure(RunFailure.notConnected(host, stage: stage)) }
+      do { try await reboot(command, on: session) } catch var failure {
+        failure.stage = stage
+        return .failure(failure)
+      }
+      return .success(HostResult())
     case .command(let command): return await runCommand(command, at: host, stage)
     case .upload(let upload):
       do { try await receive(upload, on: host, stage) } catch { return .failure(error) }
@@ -236,13 +243,15 @@ extension HostSteps {
     case upload(SnapshotUpload)
     /// By a command of the user's on the operator's machine.
     case command(OperatorCommand)
+    /// By a reboot, which this command begins.
+    case reboot(HostCommand)
 
     /// Whether it is a command of the user's.
     var isCommand: Bool {
       switch self {
       case .program(let steps): steps.allSatisfy(\.isCommand)
       case .command: true
-      case .call, .upload: false
+      case .call, .upload, .reboot: false
       }
     }
 
@@ -251,6 +260,7 @@ extension HostSteps {
       switch self {
       case .program(let steps): steps.contains { $0.mayStopMember && !$0.isCommand }
       case .call(let change): Step.etcd(change).mayStopMember
+      case .reboot: true
       case .command, .upload: false
       }
     }
@@ -261,7 +271,7 @@ extension HostSteps {
       case .program(let steps): .program(steps.map { $0.knowing(variables) })
       case .command(let command):
         if case .runHere(let command) = Step.runHere(command).knowing(variables) { .command(command) } else { self }
-      case .call, .upload: self
+      case .call, .upload, .reboot: self
       }
     }
   }
@@ -277,6 +287,8 @@ extension HostSteps {
         segments.append(.upload(upload))
       } else if case .runHere(let command) = step {
         segments.append(.command(command))
+      } else if case .execute(let command) = step, step == .reboot {
+        segments.append(.reboot(command))
       } else if case .run(let command) = step, command.hook != nil {
         segments.append(.program([step]))
       } else if case .program(let before)? = segments.last, step.isCommand || !before.allSatisfy(\.isCommand) {

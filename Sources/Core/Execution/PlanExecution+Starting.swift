@@ -115,10 +115,3 @@ extension PlanExecution {
     if !health.hasQuorum { failure.fix += "; if too many members cannot read their data: quorate restore --help" }
   }
 }
-
-extension RunFailure {
-  /// The failure that a finding describes.
-  init(_ finding: Finding) {
-    self.init(host: finding.host, code: finding.code, what: finding.what, why: finding.why, fix: finding.fix)
-  }
-}

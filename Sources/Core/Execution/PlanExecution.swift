@@ -2,7 +2,7 @@
 struct PlanExecution: Sendable {
   let plan: Plan
   let settings: RunSettings
-  let sessions: [String: HostSession]
+  let connections: ClusterSession
   let stop: StopSignal
   /// What single stages use instead of the run's own.
   var overrides: [Stage.ID: StageOverride] = [:]
@@ -12,6 +12,9 @@ struct PlanExecution: Sendable {
   let warnings = RunWarnings()
   /// Whether the restored members have the same data.
   let comparison = SharedAttempt()
+
+  /// The open connections, by host name. A reboot replaces one.
+  var sessions: [String: HostSession] { connections.sessions }
 
   /// What can be found out of the cluster meanwhile.
   var assessment: ClusterAssessment { ClusterAssessment(settings: settings, sessions: sessions) }

@@ -15,7 +15,7 @@ extension PlanExecution {
     let report =
       failures.isEmpty
       ? await PlanExecution(
-        plan: plan, settings: settings, sessions: sessions, stop: stop, overrides: overrides,
+        plan: plan, settings: settings, connections: connections, stop: stop, overrides: overrides,
         selectedObjects: selectedObjects
       ).run(
         after: earlier)

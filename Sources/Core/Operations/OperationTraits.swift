@@ -41,6 +41,8 @@ package struct OperationTraits: Sendable, Hashable {
   var deletesData = false
   /// The one member that it is about; nil: there is no such member.
   package var member: String?
+  /// Other hosts that it names, which must be in the configuration.
+  package var hosts: [String] = []
   /// Whether a plan has nothing left to do when it is made again after it was carried out. If false, the same request
   /// does the same again, and only the members' health is checked at the end.
   package var isSettled = true

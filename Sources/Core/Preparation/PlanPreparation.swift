@@ -17,13 +17,13 @@ struct PlanPreparation {
     var reached = survey
     if traits.goesOnWithoutSilentHosts { reached.failures = [] }
     var input = try await input(of: reached, for: request)
-    if traits.goesOnWithoutSilentHosts { input.findings += Self.findings(survey.failures) }
+    if traits.goesOnWithoutSilentHosts { input.findings += survey.failures.map(Finding.init) }
     if traits.goesHostByHost {
       // Hosts without a connection are reported only by the first survey.
       let silent = (settings.spec.hosts + settings.spec.controlPlane).filter { host in
         survey.observed[host.name] == nil && !survey.failures.contains { $0.host == host.name }
       }
-      input.findings += Self.findings(silent.map(RunFailure.notConnected))
+      input.findings += silent.map { Finding(.notConnected($0)) }
     }
     return input
   }
@@ -127,7 +127,7 @@ struct PlanPreparation {
       findings += blind
       hosts.removeAll { host in !traits.goesHostByHost || blind.contains { $0.host == host.host.name } }
     }
-    findings += Self.findings(failures)
+    findings += failures.map(Finding.init)
     if identity.phase == .existing {
       findings += Self.forbidding(
         ClusterHealth(observation), changesMembers: membership != nil || !failures.isEmpty,
@@ -167,12 +167,6 @@ struct PlanPreparation {
       .existing(certificate: target.certificate, key: key ?? .operatorFile("")),
       try? toolkit.parse(certificate: target.certificate)
     )
-  }
-
-  private static func findings(_ failures: [RunFailure]) -> [Finding] {
-    failures.map {
-      Finding(.error, code: $0.code, host: $0.host, what: $0.what, why: $0.why, fix: $0.fix)
-    }
   }
 
   /// What the hosts' records say, or will say when a verb has made another cluster of them.

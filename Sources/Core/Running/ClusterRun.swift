@@ -222,7 +222,7 @@ public actor ClusterRun {
     // The gate asks them, also for a plan that was saved.
     await connectNodes()
     return await PlanExecution(
-      plan: plan, settings: settings, sessions: session.sessions, stop: stop, overrides: overrides,
+      plan: plan, settings: settings, connections: session, stop: stop, overrides: overrides,
       selectedObjects: selectedObjects
     ).runConnectingStages(after: earlier)
   }

@@ -4,21 +4,23 @@ import Synchronization
 final class ClusterSession: Sendable {
   private struct State {
     var sessions: [String: HostSession] = [:]
-    var locks: [HostLock] = []
+    var locks: [String: HostLock] = [:]
   }
 
-  private let state = Mutex(State())
+  private let state: Mutex<State>
   private let transport: any Transport
   private let connectSeconds: Double?
   private let holder: String
 
-  /// Makes a value; nothing is connected yet.
+  /// Makes a value; it connects to nothing yet.
   ///
   /// - Parameters:
   ///   - transport: Reaches the hosts.
   ///   - connectSeconds: How long one attempt to connect may take; nil: what the transport's own setting says.
   ///   - holder: The holder to record in the locks.
-  init(transport: any Transport, connectSeconds: Double?, holder: String) {
+  ///   - sessions: Connections that are open already.
+  init(transport: any Transport, connectSeconds: Double?, holder: String, sessions: [String: HostSession] = [:]) {
+    state = Mutex(State(sessions: sessions))
     self.transport = transport
     self.connectSeconds = connectSeconds
     self.holder = holder
@@ -74,7 +76,7 @@ final class ClusterSession: Sendable {
   var isLocked: Bool { state.withLock { !$0.locks.isEmpty } }
 
   /// Whether a host's lock was last held by a run that did not end properly.
-  var followsEndedRun: Bool { state.withLock { $0.locks.contains(where: \.followsEndedRun) } }
+  var followsEndedRun: Bool { state.withLock { $0.locks.values.contains(where: \.followsEndedRun) } }
 
   /// Takes the lock on every host: first on the one whose name comes first, so that only one of two operators wins,
   /// then on the others.
@@ -91,7 +93,7 @@ final class ClusterSession: Sendable {
     let (sessions, holder) = (sessions, holder)
     let ordered = sessions.values.filter { hosts?.contains($0.host.name) != false }
       .sorted { $0.host.name < $1.host.name }
-    var taken: [HostLock] = []
+    var taken: [String: HostLock] = [:]
     var failures: [RunFailure] = []
     var leftOut: [RunFailure] = []
     for group in [ordered.prefix(1), ordered.dropFirst()] where failures.isEmpty {
@@ -103,12 +105,12 @@ final class ClusterSession: Sendable {
           return .failure(held.failure(on: host))
         } catch { return .failure(RunFailure(error, doing: "take the lock on", host: host)) }
       }
-      for case .success(let lock) in results { taken.append(lock) }
+      for case (let session, .success(let lock)) in zip(group, results) { taken[session.host.name] = lock }
       let isOwn = { (failure: RunFailure) in leavesOut && failure.subject != .lock }
       leftOut += results.failures().filter(isOwn)
       failures += results.failures().filter { !isOwn($0) }
     }
-    state.withLock { $0.locks += taken }
+    state.withLock { $0.locks.merge(taken) { $1 } }
     if let first = failures.first {
       await unlock()
       throw first
@@ -116,10 +118,13 @@ final class ClusterSession: Sendable {
     return leftOut
   }
 
+  /// Gives one host's lock back.
+  func unlock(_ host: String) async { await state.withLock { $0.locks.removeValue(forKey: host) }?.release() }
+
   private func unlock() async {
     let held = state.withLock { state in
-      defer { state.locks = [] }
-      return state.locks
+      defer { state.locks = [:] }
+      return state.locks.values
     }
     await withTaskGroup(of: Void.self) { group in
       for lock in held { group.addTask { await lock.release() } }

@@ -68,6 +68,11 @@ extension PrintedObject.Section {
       - clusterIds (list of texts): The ids of the clusters that the members are in. There should be one.
       - alarms (list of texts): The alarms that are active.
 
+      summary of `health --can-stop`
+      The host may stop now.
+      - outcome (text): `done`.
+      - host (text): Its name.
+
       drift of `diff`
       Something on a host that differs from the configuration.
       - host

@@ -38,7 +38,7 @@ extension PrintedObject.Section {
       The whole plan, after its steps.
       \(keysOfPlan)
 
-      summary of `plan`
+      summary of `plan` and `show`
       As `plan` above.
       \(keysOfPlan)
 

@@ -80,6 +80,11 @@ extension ExplanationSubject {
       A part of the plan was left out that must come before another part that was chosen.
       fix: Carry out the part that the error names as well, or leave out both.
 
+      plan.outdated
+      The command would now do something other than the plan given by `--plan`: the cluster or its configuration has
+      changed since that was saved.
+      fix: Run the command with `--out FILE` instead, and review the new plan.
+
       plan.unreadable
       The file given by `--plan` is not a plan, or another version of Quorate saved it in a format that this one does
       not know.
@@ -188,6 +193,10 @@ extension ExplanationSubject {
       The configuration already has a host of this name, at another address. A member keeps its name and its address.
       fix: Give the new member another name.
 
+      usage.other-plan
+      The plan given by `--plan` was saved for another command, other arguments or another configuration.
+      fix: `quorate show FILE` prints it. Give it to the command that saved it.
+
       usage.other-plugin
       The configuration given to `quorate plugins test` uses a different plugin of this kind than the one being
       tested.
@@ -202,6 +211,10 @@ extension ExplanationSubject {
       This cannot be the name of a plugin. A name is a small letter followed by up to 62 small letters, digits and
       `-`.
       fix: Correct the name. `quorate plugins list` shows the plugins that there are.
+
+      usage.roll
+      A roll has nothing to run, or its command has a line break.
+      fix: Write the command on one line. For several commands, use `sh -c 'FIRST && SECOND'`.
 
       usage.same-name
       A member cannot be replaced by one with the same name: while both exist, nothing could tell them apart.

@@ -195,5 +195,14 @@ extension ExplanationSubject {
       pause.until-resumed
       The member stays stopped until it is resumed. The message says how many of the others may fail meanwhile.
       fix: When the work on its host is done, run `quorate member resume NAME`. `quorate apply` starts it too.
+
+      roll.continued
+      An unfinished roll of the same command has had its turn on this host. What was done there is not done again.
+      fix: To give every host its turn, add `--again`.
+
+      roll.no-reboot
+      Rebooting the host would take down more than its own member: it is the machine that Quorate runs on, a
+      container, or the machine of another member too.
+      fix: Leave out `--reboot`, choose other hosts with `--hosts`, or run Quorate on another machine.
       """)
 }

@@ -75,6 +75,10 @@ extension ExplanationSubject {
       A file could not be written on the host. The files that were there are still in place.
       fix: Make room on the disk if it is full, then run the same command again.
 
+      host.reboot
+      A host refused to reboot, or was not back after 20 minutes. No other host was touched since.
+      fix: Look at the host's console. When it is up, run the same command again.
+
       host.receive
       The snapshot did not arrive complete on the host.
       fix: Make room on the disk if it is full, then run the same command again.

@@ -245,7 +245,9 @@ struct ResetPlanner {
         layout.authorityCertificate, layout.authorityKey, layout.nextAuthorityKey, layout.nextAuthorityCertificate,
       ]
     }
-    paths += [layout.restoreScript, layout.restoreRecord, layout.pauseRecord]
+    paths += [
+      layout.restoreScript, layout.restoreRecord, layout.pauseRecord, layout.rollRecord, layout.rollRecord + ".log",
+    ]
     var seen: Set<String> = []
     return paths.filter { seen.insert($0).inserted }
   }
