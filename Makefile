@@ -8,7 +8,7 @@ build:
 install:
 	scripts/install $(if $(PREFIX),--prefix "$(PREFIX)")
 
-# What people install, in dist/: a .deb, a .tar.gz, and what is inside.
+# What people install, in dist/: a .deb, a .tar.gz, a container image, and what is inside.
 package:
 	scripts/package
 
