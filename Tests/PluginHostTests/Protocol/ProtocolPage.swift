@@ -33,6 +33,7 @@ struct ProtocolPage {
     try add(.configure, examples.setup, NoAnswer(), "Its settings. The first question to a library.")
     questions += "### An answer that says why it failed\n\nWith the status `failed`, to any question.\n\n"
     try addBody(Failure.self, examples.failure)
+    questions += FailureCodes.text
     questions += "## Issuers\n\n"
     try add(.issuerAuthority, examples.authorityRequest, examples.authorityReply, "Which CA is issued from?")
     try add(.issuerIssue, examples.batch, examples.replies, "Sign these.")

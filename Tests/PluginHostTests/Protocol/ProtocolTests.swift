@@ -14,6 +14,13 @@ import Testing
     #expect(page.silent == [], "each key has a comment in the code")
   }
 
+  @Test func `The page has every error code of transports and snapshot stores`() throws {
+    let page = try String(
+      contentsOf: CompiledPlugin.repository.appending(path: "docs/plugin-protocol.md"), encoding: .utf8)
+    let codes = TransportError.Code.allCases.map(\.rawValue) + SnapshotStoreError.Code.allCases.map(\.rawValue)
+    #expect(codes.filter { !page.contains("\n| `\($0)` | ") } == [])
+  }
+
   @Test func `A type's optional fields are told apart from the required ones`() throws {
     let shapes = BodyShapes()
     _ = try shapes.note(OpenRequest.Body.self)
