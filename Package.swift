@@ -62,6 +62,7 @@ func example(_ name: String, in folder: String, needs: [Target.Dependency] = [],
 let bundled: [Target] = [
   plugin("LocalTransport", needs: ["QuorateProcesses"]),
   plugin("OpenSSHTransport", needs: ["QuorateProcesses"]),
+  plugin("CommandTransport", needs: ["QuorateProcesses"]),
   plugin("SSHTransport", needs: ["CLibSSH2"], exclude: ["CLibSSH2"]),
   plugin("OpenSSLIssuer", needs: ["QuoratePKI"]),
   plugin("CSRIssuer", needs: ["QuoratePKI"]),
@@ -96,7 +97,7 @@ let plugins = [
   "local": "LocalTransport", "openssh": "OpenSSHTransport", "ssh": "SSHTransport", "openssl": "OpenSSLIssuer",
   "csr": "CSRIssuer", "systemd-kubelet": "SystemdKubelet", "systemd-etcd": "SystemdEtcd",
   "process": "ProcessSupervisor", "static-pod": "StaticPod", "kubeadm": "KubeadmWriter", "unit-file": "UnitFile",
-  "folder": "FolderStore",
+  "folder": "FolderStore", "command": "CommandTransport",
 ]
 let wanted = Context.environment["QUORATE_PLUGIN_LIBRARIES"] ?? ""
 let chosen = plugins.sorted { $0.key < $1.key }.filter { id, _ in
@@ -243,7 +244,10 @@ let package = Package(
     tests(
       "OpenSSHTransport",
       needs: ["LoadedPlugins", "OpenSSHTransport", "SSHTestHost", "QuorateContracts", "QuorateTesting"]),
-    // No test: the sshd, the cable and the secrets that the tests of both ssh transports share.
+    tests(
+      "CommandTransport",
+      needs: ["LoadedPlugins", "CommandTransport", "SSHTestHost", "QuorateContracts", "QuorateTesting"]),
+    // No test: the sshd, the cable and the secrets that the tests of the transports share.
     .target(
       name: "SSHTestHost", dependencies: ["QuorateContracts", "QuorateProcesses", "QuorateTesting"],
       path: "Tests/SSHTestHost", swiftSettings: settings),

@@ -1,4 +1,5 @@
 internal import CSRIssuer
+internal import CommandTransport
 internal import FolderStore
 internal import KubeadmWriter
 internal import LocalTransport
@@ -22,6 +23,7 @@ public enum BundledPlugins {
     LocalTransport.registration,
     SSHTransport.registration,
     OpenSSHTransport.registration,
+    CommandTransport.registration,
     ProcessSupervisor.registration,
     SystemdKubelet.registration,
     SystemdEtcd.registration,

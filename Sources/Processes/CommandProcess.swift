@@ -45,6 +45,8 @@ package final class CommandProcess {
   private let opening: CommandInput
   private let input: CommandInput
   private var errorOutput: [UInt8] = []
+  /// The end of the command's standard error, whatever the request's limit.
+  package private(set) var lastErrors: [UInt8] = []
   /// The beginning of what was written before the command started.
   private var preamble: [UInt8] = []
   private let words: [String]
@@ -91,12 +93,14 @@ package final class CommandProcess {
   }
 
   /// Runs it.
-  package func run() -> Result<Ending, TransportError> {
+  ///
+  /// - Parameter isDetached: Whether the program gets its own session, and so no terminal.
+  package func run(isDetached: Bool = false) -> Result<Ending, TransportError> {
     if let ending = waitForSudo() { return ending }
     defer { endSudoTrial(isFree: nil) }
     startLimit = Self.startLimit
     let process: ChildProcess
-    switch ChildProcess.start(words) {
+    switch ChildProcess.start(words, isDetached: isDetached) {
     case .success(let started): process = started
     case .failure(let error):
       return .failure(
@@ -258,6 +262,7 @@ package final class CommandProcess {
     if !dialogue.hasStarted { preamble.append(contentsOf: chunk.prefix(max(0, 16_384 - preamble.count))) }
     let (event, bytes) = dialogue.errorOutput(chunk)
     errorOutput.append(contentsOf: bytes.prefix(max(0, request.errorLimit - errorOutput.count)))
+    lastErrors = Array((lastErrors + bytes).suffix(16_384))
     try note(event)
   }
 
