@@ -71,7 +71,7 @@ struct Quorate: AsyncParsableCommand {
       } else {
         try command.run()
       }
-      // What a command has done to a cluster is done, whoever reads of it.
+      // A command that changed the cluster has succeeded, even if its output was lost.
       if let failure = StandardOutput.failure, (command as? any ChangingCommand)?.execution.onlyPlans != false {
         ProblemReport(console: Console(format: .text)).report(failure, now: "")
         throw ExitStatus.failed.code

@@ -19,7 +19,7 @@ struct PlanOutline: Equatable {
       + spec.extraArguments.map { "\($0.name)=\($0.value)" }
     var (work, files): (Set<String>, [String: String]) = ([], [:])
     for stage in plan.stages {
-      // Whoever leads takes the snapshot and drops the history.
+      // These stages run on the leader, which may have changed since.
       let isOfLeader = [.snapshot, .compacting, .leader].contains(stage.id)
       for turn in stage.hosts {
         work.insert(stage.id.rawValue + (isOfLeader ? "" : " on \(turn.host)"))
