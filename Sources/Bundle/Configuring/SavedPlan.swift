@@ -42,7 +42,7 @@ public struct SavedPlan: Sendable, Codable {
 
   /// Writes it to a new file, or over an earlier plan.
   public func write(to path: String) throws {
-    // Of any other file, such as the configuration, there may be no other copy.
+    // A mistyped --out must not destroy the configuration or another file.
     if let old = try? OperatorFiles().read(path, limit: 16 << 20), !old.isEmpty,
       old.first != UInt8(ascii: "{") || ThisMachine.absolute(path) == configuration?.file
     {
