@@ -36,7 +36,10 @@ struct Quorate: AsyncParsableCommand {
         ]),
       CommandGroup(
         name: "Inspection",
-        subcommands: [StatusCommand.self, HealthCommand.self, DiffCommand.self, VerifyCommand.self, RunsCommand.self]),
+        subcommands: [
+          StatusCommand.self, HealthCommand.self, DiffCommand.self, VerifyCommand.self, RunsCommand.self,
+          FleetCommand.self,
+        ]),
       CommandGroup(
         name: "Maintenance",
         subcommands: [

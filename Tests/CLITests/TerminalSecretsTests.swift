@@ -1,3 +1,5 @@
+import ArgumentParser
+import Glibc
 import QuorateBundle
 import Testing
 
@@ -22,5 +24,20 @@ import Testing
     #expect(secrets.descriptor(for: .becomePassword) == 7)
     #expect(secrets.descriptor(for: .keyPassphrase) == 8)
     #expect(secrets.descriptor(for: .loginPassword) == nil)
+  }
+
+  @Test func `All clusters of a fleet get the one passphrase of a descriptor, and nothing else`() async throws {
+    var ends: [Int32] = [-1, -1]
+    try #require(pipe(&ends) == 0)
+    defer { for end in ends { close(end) } }
+    try #require(write(ends[1], "one\ntwo\n", 8) == 8)
+    let secrets = await FleetSecrets(try ConnectionOptions.parse(["--key-pass-fd", "\(ends[0])"]))
+    for key in ["eu.key", "us.key"] {
+      let answer = await secrets.secret(SecretRequest(purpose: .keyPassphrase, subject: key))
+      #expect(answer?.withBytes { Array($0) } == Array("one".utf8))
+    }
+    for purpose in [SecretRequest.Purpose.becomePassword, .loginPassword] {
+      #expect(await secrets.secret(SecretRequest(purpose: purpose, subject: "anna")) == nil)
+    }
   }
 }

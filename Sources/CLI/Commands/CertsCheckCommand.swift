@@ -19,28 +19,9 @@ struct CertsCheckCommand: ClusterCommand {
   @OptionGroup var configuration: ConfigurationOptions
   @OptionGroup var connection: ConnectionOptions
   @OptionGroup var outputOptions: OutputOptions
+  @OptionGroup var expiry: ThresholdOptions
 
-  @Option(
-    name: .long,
-    help: ArgumentHelp(
-      "Warn if less than this is left: 30d, 2w, 36h. The default is 30 days, or a third of the validity if that is "
-        + "less.",
-      valueName: "time"))
-  var warn: LifetimeArgument?
-
-  @Option(
-    name: .long,
-    help: ArgumentHelp(
-      "Critical if less than this is left. The default is 7 days, or a quarter of --warn if that is less.",
-      valueName: "time"))
-  var critical: LifetimeArgument?
-
-  @Option(
-    name: .long,
-    help: ArgumentHelp(
-      "Also write metrics to this file, for node_exporter's textfile collector; it is replaced atomically.",
-      valueName: "file"))
-  var textfile: String?
+  @Option(name: .long, help: PrometheusText.help) var textfile: String?
 
   @Option(
     name: .long, parsing: .upToNextOption,
@@ -60,9 +41,6 @@ struct CertsCheckCommand: ClusterCommand {
       throw ValidationError("--control-plane takes [USER@]ADDRESS[:PORT], not '\(text)'.")
     }
     if Set(names).count < names.count { throw ValidationError("--control-plane names a host twice.") }
-    if let warn, let critical, critical.seconds > warn.seconds {
-      throw ValidationError("--critical is more than --warn: a certificate would be critical without a warning before.")
-    }
   }
 
   func run() async throws {
@@ -70,7 +48,7 @@ struct CertsCheckCommand: ClusterCommand {
     try await invocation.call { cluster in
       let report = try await cluster.checkCertificates(
         nodes: controlPlane.separatedAtCommas.compactMap { NodeAddress($0)?.host }, exported: exported,
-        thresholds: thresholds(cluster.spec))
+        thresholds: expiry.thresholds(cluster.spec))
       let check = report.check
       if let textfile {
         try PrometheusText.write(CertificateMetrics(check, cluster: cluster.spec.name).text, to: textfile)
@@ -80,22 +58,7 @@ struct CertsCheckCommand: ClusterCommand {
       invocation.tell(
         report.findings, report.failures, now: report.failures.isEmpty ? "" : ClusterProblem.nothingChanged)
       text.summarize(check)
-      // The worst decides; a host that is not reached may hide something worse than a warning.
-      if check.level == .critical { throw ExitStatus.failed.code }
-      try ExitStatus.check(report.failures)
-      if check.level == .warning { throw ExitStatus.changesDue.code }
+      try ExitStatus.check(report)
     }
-  }
-
-  private func thresholds(_ spec: ClusterSpec) -> CertificateCheck.Thresholds {
-    var thresholds = CertificateCheck.Thresholds(validitySeconds: spec.certificates.validitySeconds)
-    if let warn {
-      thresholds = .init(warningSeconds: warn.seconds, criticalSeconds: min(7 * 86_400, warn.seconds / 4))
-    }
-    if let critical {
-      thresholds.criticalSeconds = critical.seconds
-      thresholds.warningSeconds = max(thresholds.warningSeconds, critical.seconds)
-    }
-    return thresholds
   }
 }

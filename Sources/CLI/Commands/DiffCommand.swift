@@ -27,12 +27,9 @@ struct DiffCommand: ClusterCommand {
     invocation.tell(report.findings)
     invocation.tell(
       [], report.failures + plane.failures.filter { !report.failures.contains($0) }, now: ClusterProblem.nothingChanged)
-    summarize(drift, spec, console, isComplete: report.isComplete, isHealthy: report.isHealthy)
-    try ExitStatus.check(report.failures)
-    if !drift.isEmpty { throw ExitStatus.changesDue.code }
-    if !report.isComplete { throw ExitStatus(ofErrorsIn: report.errors).code }
-    invocation.tell(report.memberFaults, now: ClusterProblem.nothingChanged)
-    if !report.isHealthy { throw ExitStatus.failed.code }
+    summarize(report, spec, console)
+    if drift.isEmpty, report.isComplete { invocation.tell(report.memberFaults, now: ClusterProblem.nothingChanged) }
+    try ExitStatus.check(report)
   }
 
   private func show(_ drift: [Drift], of host: HostSpec, _ console: Console) {
@@ -59,28 +56,31 @@ struct DiffCommand: ClusterCommand {
     line.hasPrefix("+") ? console.styled(line, .green) : line.hasPrefix("-") ? console.styled(line, .red) : line
   }
 
-  private func summarize(
-    _ drift: [Drift], _ spec: ClusterSpec, _ console: Console, isComplete: Bool, isHealthy: Bool
-  ) {
+  private func summarize(_ report: DriftReport, _ spec: ClusterSpec, _ console: Console) {
+    guard console.format == .text else { return console.result(report.summary(cluster: spec.name).text) }
+    let drift = report.drift
     let hosts = Set(drift.map(\.host)).count
-    guard console.format == .text else {
-      console.object(
-        "summary",
-        [
-          ("cluster", .string(spec.name)), ("drift", .integer(drift.count)), ("hosts", .integer(hosts)),
-          ("complete", .boolean(isComplete)),
-        ])
-      return
-    }
     let count = spec.hosts.count + spec.controlPlane.count
     let all = count == 1 ? "1 host" : "\(count) hosts"
     let things = drift.count == 1 ? "1 thing differs" : "\(drift.count) things differ"
     console.result(
       drift.isEmpty
-        ? !isHealthy
+        ? !report.isHealthy
           ? "No drift, but the cluster is not healthy."
-          : isComplete
+          : report.isComplete
             ? "No drift: \(spec.name) is as the configuration describes it." : "No drift in what could be compared."
         : "Drift: \(things) from the configuration, on \(hosts) of \(all).")
+  }
+}
+
+extension DriftReport {
+  /// The summary of `--output json`.
+  func summary(cluster: String) -> JSONLine {
+    JSONLine(
+      "summary",
+      [
+        ("cluster", .string(cluster)), ("drift", .integer(drift.count)),
+        ("hosts", .integer(Set(drift.map(\.host)).count)), ("complete", .boolean(isComplete)),
+      ])
   }
 }

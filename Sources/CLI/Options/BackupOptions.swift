@@ -20,12 +20,7 @@ struct BackupOptions: ParsableArguments {
       valueName: "time"))
   var maxProofAge: LifetimeArgument?
 
-  @Option(
-    name: .long,
-    help: ArgumentHelp(
-      "Also write metrics to this file, for node_exporter's textfile collector; it is replaced atomically.",
-      valueName: "file"))
-  var textfile: String?
+  @Option(name: .long, help: PrometheusText.help) var textfile: String?
 
   func validate() throws {
     for (name, age) in [("--max-backup-age", maxBackupAge), ("--max-proof-age", maxProofAge)] where age?.seconds == 0 {

@@ -18,4 +18,11 @@ struct LifetimeArgument: ExpressibleByArgument, Equatable {
     }
     seconds = number * unit
   }
+
+  /// The same time, to be typed again.
+  var text: String {
+    let units: [(seconds: Int64, name: String)] = [(86_400, "d"), (3600, "h"), (60, "m")]
+    return units.first { seconds.isMultiple(of: $0.seconds) }.map { "\(seconds / $0.seconds)\($0.name)" }
+      ?? "\(seconds)s"
+  }
 }

@@ -51,7 +51,7 @@ struct BackupText: Sendable {
   /// How many seconds ago a moment was. The clock of the machine that took the snapshot may be a little fast.
   private func age(of moment: Instant) -> Int64 { max(0, now.secondsSinceEpoch - moment.secondsSinceEpoch) }
 
-  private func ago(_ moment: Instant) -> String {
+  func ago(_ moment: Instant) -> String {
     let age = age(of: moment)
     return age < 60 ? "just now" : "\(age.spanText) ago"
   }

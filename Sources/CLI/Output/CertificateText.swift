@@ -29,17 +29,7 @@ struct CertificateText {
     let critical = check.certificates.count { $0.level == .critical }
     let warnings = check.certificates.count { $0.level == .warning }
     let first = check.firstToEnd
-    guard console.format == .text else {
-      console.object(
-        "summary",
-        [
-          ("certificates", .integer(check.certificates.count)), ("critical", .integer(critical)),
-          ("warnings", .integer(warnings)), ("level", .string(check.level.word)),
-          ("daysLeft", first?.daysLeft.map { .integer(Int($0)) } ?? .null),
-          ("unreached", .strings(check.places.filter { !$0.isReached }.map(\.host))),
-        ])
-      return
-    }
+    guard console.format == .text else { return console.result(check.summary.text) }
     let end = first.map { first in
       let days = first.daysLeft ?? 0
       let when = days < 0 ? "expired on \(first.certificate?.notAfter.dayText ?? "")" : "expires in \(days.daysText)"
@@ -102,6 +92,21 @@ struct CertificateText {
               ])
             })
         ),
+      ])
+  }
+}
+
+extension CertificateCheck {
+  /// The last object of `--output json`.
+  var summary: JSONLine {
+    JSONLine(
+      "summary",
+      [
+        ("certificates", .integer(certificates.count)),
+        ("critical", .integer(certificates.count { $0.level == .critical })),
+        ("warnings", .integer(certificates.count { $0.level == .warning })), ("level", .string(level.word)),
+        ("daysLeft", firstToEnd?.daysLeft.map { .integer(Int($0)) } ?? .null),
+        ("unreached", .strings(places.filter { !$0.isReached }.map(\.host))),
       ])
   }
 }

@@ -9,7 +9,6 @@ struct ClusterReportText {
 
   private var console: Console { invocation.console }
   private var health: ClusterHealth { report.health }
-  private var leader: String? { health.members.first { $0.id == health.leaderID }?.label }
 
   /// Prints it, and writes the metrics if the user wants a file with them.
   ///
@@ -24,10 +23,8 @@ struct ClusterReportText {
     invocation.tell(report.findings)
     invocation.tell([], report.controlPlane?.failures ?? [], now: "whether Kubernetes runs there is unknown")
     if let textfile { try PrometheusText.write(HealthMetrics(report: report).text, to: textfile) }
-    if console.format == .json { showSummary() }
-    try ExitStatus.check(report.failures + report.nodeFailures)
-    if !report.isHealthy { throw ExitStatus.failed.code }
-    if !report.backups.isWithinLimits { throw ExitStatus.changesDue.code }
+    if console.format == .json { console.result(report.summary.text) }
+    try ExitStatus.check(report)
   }
 
   private func showMembers() {
@@ -51,15 +48,9 @@ struct ClusterReportText {
       Table(rows: rows).show(console)
     }
     guard health.voters > 0 else { return }
-    let margin =
-      health.unknownVoters > 0
-      ? "\(health.unknownVoters) unknown"
-      : health.margin < 0
-        ? "\(-health.margin) more must come back"
-        : health.margin == 0 ? "none may fail" : "\(health.margin) more may fail"
     console.result(
-      "  quorum \(health.healthyVoters) of \(health.voters), \(health.quorum) needed: \(margin); leader "
-        + (leader ?? "unknown") + (report.hasComparedData ? "; hashes \(health.hashes.text)" : ""), hanging: 4)
+      "  quorum \(health.healthyVoters) of \(health.voters), \(health.quorum) needed: \(health.marginText); leader "
+        + (report.leader ?? "unknown") + (report.hasComparedData ? "; hashes \(health.hashes.text)" : ""), hanging: 4)
   }
 
   private func details(_ member: ClusterReport.Member) -> [String] {
@@ -81,14 +72,7 @@ struct ClusterReportText {
   }
 
   private func showFirstToExpire() {
-    var all = report.members.flatMap { member in
-      member.certificateDays.map { (host: member.observation.host, name: $0.name, days: $0.days) }
-    }
-    for node in report.controlPlane?.nodes ?? [] where node.link != .elsewhere {
-      guard let end = node.certificateEnd else { continue }
-      all.append((node.host.name, CertificateRole.apiserverEtcdClient.rawValue, report.backups.now.days(until: end)))
-    }
-    guard let first = all.min(by: { $0.days < $1.days }) else { return }
+    guard let first = report.firstToExpire else { return }
     console.result("  first certificate to expire: \(first.name) on \(first.host), \(first.days.daysText)", hanging: 4)
   }
 
@@ -120,17 +104,44 @@ struct ClusterReportText {
       }
     }
   }
+}
 
-  private func showSummary() {
-    console.object(
+extension ClusterReport {
+  /// The leader's name.
+  var leader: String? { health.members.first { $0.id == health.leaderID }?.label }
+
+  /// The certificate that expires first, on a member's host or a control-plane node.
+  var firstToExpire: (host: String, name: String, days: Int64)? {
+    var all = members.flatMap { member in
+      member.certificateDays.map { (host: member.observation.host, name: $0.name, days: $0.days) }
+    }
+    for node in controlPlane?.nodes ?? [] where node.link != .elsewhere {
+      guard let end = node.certificateEnd else { continue }
+      all.append((node.host.name, CertificateRole.apiserverEtcdClient.rawValue, backups.now.days(until: end)))
+    }
+    return all.min { $0.days < $1.days }
+  }
+
+  /// The last object of `--output json`.
+  var summary: JSONLine {
+    JSONLine(
       "summary",
       [
-        ("healthy", .boolean(health.isHealthy && report.isControlPlaneHealthy)), ("quorum", .boolean(health.hasQuorum)),
+        ("healthy", .boolean(health.isHealthy && isControlPlaneHealthy)), ("quorum", .boolean(health.hasQuorum)),
         ("voters", .integer(health.voters)), ("healthyVoters", .integer(health.healthyVoters)),
         ("needed", .integer(health.quorum)), ("margin", .integer(health.margin)), ("leader", .optional(leader)),
         ("clusterIds", .strings(health.clusterIDs.map { "\($0)" })),
         ("alarms", .strings(health.alarms.map(\.kind.rawValue))),
       ])
+  }
+}
+
+extension ClusterHealth {
+  /// How many members may still fail, for a reader.
+  var marginText: String {
+    unknownVoters > 0
+      ? "\(unknownVoters) unknown"
+      : margin < 0 ? "\(-margin) more must come back" : margin == 0 ? "none may fail" : "\(margin) more may fail"
   }
 }
 

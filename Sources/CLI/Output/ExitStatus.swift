@@ -35,6 +35,16 @@ enum ExitStatus: Int32, CaseIterable {
       }
   }
 
+  /// Nil: success.
+  init?(_ verdict: ClusterVerdict) {
+    switch verdict {
+    case .good: return nil
+    case .due: self = .changesDue
+    case .incomplete(let cause): self.init(cause)
+    case .broken: self = .failed
+    }
+  }
+
   /// The status that says most about several failures.
   init(of failures: [RunFailure]) { self.init(ClusterProblem.Cause(of: failures.map(\.subject))) }
 
@@ -44,5 +54,10 @@ enum ExitStatus: Int32, CaseIterable {
   /// - Throws: The status for failures, if there are any. They were printed already.
   static func check(_ failures: [RunFailure]) throws {
     if !failures.isEmpty { throw ExitStatus(of: failures).code }
+  }
+
+  /// - Throws: The status for a report, unless all is well. It was printed already.
+  static func check(_ report: some JudgedReport) throws {
+    if let status = ExitStatus(report.verdict) { throw status.code }
   }
 }

@@ -11,9 +11,11 @@ struct HealthMetrics {
   private var backups: BackupStatus { report.backups }
 
   /// The file: each metric with its help and type, once.
-  var text: String { (ofCluster + ofMembers + ofNodes + ofBackups).joined() }
+  var text: String { PrometheusText.text(gauges) }
 
-  private var ofCluster: [String] {
+  var gauges: [PrometheusText.Gauge] { ofCluster + ofMembers + ofNodes + ofBackups }
+
+  private var ofCluster: [PrometheusText.Gauge] {
     [
       single("quorate_cluster_healthy", "Whether nothing is wrong with the cluster.", report.isHealthy ? 1 : 0),
       single("quorate_cluster_quorum", "Whether enough members serve.", health.hasQuorum ? 1 : 0),
@@ -26,7 +28,7 @@ struct HealthMetrics {
     ]
   }
 
-  private var ofMembers: [String] {
+  private var ofMembers: [PrometheusText.Gauge] {
     [
       each("quorate_member_healthy", "Whether the member reports healthy.") { $0.health.isHealthy ? 1 : 0 },
       each("quorate_member_leader", "Whether the member leads.") {
@@ -39,7 +41,7 @@ struct HealthMetrics {
   }
 
   /// A node that could not be looked at has no sample.
-  private var ofNodes: [String] {
+  private var ofNodes: [PrometheusText.Gauge] {
     let nodes = (report.controlPlane?.nodes ?? []).filter {
       $0.link != .none && ($0.readiness == .ready || $0.readiness.isDown)
     }
@@ -52,7 +54,7 @@ struct HealthMetrics {
 
   /// The time of something that never happened is 0, because a missing metric raises no alert. It is missing only if
   /// it is unknown.
-  private var ofBackups: [String] {
+  private var ofBackups: [PrometheusText.Gauge] {
     let reached = single(
       "quorate_backup_store_reached", "Whether the backups could be looked at.", backups.state.fault == nil ? 1 : 0)
     guard backups.state.fault == nil else { return [reached] }
@@ -83,11 +85,11 @@ struct HealthMetrics {
 
   private var labels: [(String, String)] { [("cluster", report.name)] }
 
-  private func single(_ name: String, _ help: String, _ value: Int?) -> String {
+  private func single(_ name: String, _ help: String, _ value: Int?) -> PrometheusText.Gauge {
     PrometheusText.gauge(name, help, value.map { [(labels, "\($0)")] } ?? [])
   }
 
-  private func each(_ name: String, _ help: String, _ value: (MemberObservation) -> Int?) -> String {
+  private func each(_ name: String, _ help: String, _ value: (MemberObservation) -> Int?) -> PrometheusText.Gauge {
     let samples = report.members.map(\.observation).compactMap { member -> PrometheusText.Sample? in
       value(member).map { (labels + [("host", member.host)], "\($0)") }
     }

@@ -9,7 +9,9 @@ struct JSONLine {
 
   init(_ type: String, _ pairs: [(String, Value)] = []) { self.pairs = [("type", .string(type))] + pairs }
 
-  var text: String { Value.object(pairs).line }
+  var value: Value { .object(pairs) }
+
+  var text: String { value.line }
 }
 
 extension JSONText {

@@ -47,8 +47,8 @@ struct ProblemReport {
     let now = console.completed(now)
     if console.format == .json { console.result(finding.json.text) }
     let style: Console.Style = finding.severity == .error ? .red : .yellow
-    let what = finding.host.map { finding.what.names($0) ? finding.what : "\($0): \(finding.what)" } ?? finding.what
-    tell(finding.severity.rawValue, style, what, finding.why, now, finding.fix, finding.position?.description)
+    tell(
+      finding.severity.rawValue, style, finding.headline, finding.why, now, finding.fix, finding.position?.description)
   }
 
   /// Shows findings in order. For people, the same finding about several hosts is shown once, with the hosts' names.
@@ -102,6 +102,9 @@ struct ProblemReport {
 }
 
 extension Finding {
+  /// What was found, with the host's name.
+  var headline: String { host.map { what.names($0) ? what : "\($0): \(what)" } ?? what }
+
   /// The finding as an object of `--output json`.
   var json: JSONLine {
     JSONLine(

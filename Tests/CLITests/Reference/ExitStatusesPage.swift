@@ -63,5 +63,7 @@ enum ExitStatusesPage {
 
     `certs check` ends with 69 only if nothing critical was found on the hosts that could be reached.
 
+    `quorate fleet` ends with [the worst status](../operations/many-clusters.md#the-worst-first) of its clusters.
+
     """
 }

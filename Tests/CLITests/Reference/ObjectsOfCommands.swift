@@ -83,6 +83,27 @@ extension PrintedObject.Section {
       - hosts (whole number): On how many hosts.
       - complete (true or false): Whether every host could be looked at.
 
+      cluster of `fleet`
+      One of many clusters. The worst comes first.
+      - name (text or null): Its name. Null: its configuration cannot be used.
+      - file (text): The configuration's file, as it was named or found.
+      - environment (text or null): The environment in it.
+      - exitStatus (whole number): What the command for this cluster alone ends with.
+      - details (text): That command.
+      - summary (object or null): That command's `summary`. Null: the cluster could not be looked at.
+      - findings (list of objects): A `diagnostic` for each error, warning and note, in this order.
+      - versions (list of texts): The versions of etcd that its members run. This key and the next three are only there
+      with `fleet status`, and only if `summary` is not null.
+      - dbSize (whole number or null): The size of its largest database, in bytes.
+      - certificateDays (whole number or null): How many days are left until its first certificate expires.
+      - backupTakenAt (text or null): When its last backup was taken. Null: there is none, or nobody knows.
+
+      summary of `fleet`
+      All clusters together.
+      - clusters (whole number): How many there are.
+      - good (whole number): How many have the exit status 0.
+      - exitStatus (whole number): What the command ends with.
+
       file of `verify`
       A file that should be on a host.
       - host

@@ -1,0 +1,61 @@
+internal import ArgumentParser
+internal import QuorateBundle
+
+/// A command that looks at many clusters, as another one does at one.
+protocol FleetLookCommand: AsyncParsableCommand {
+  var clusters: FleetOptions { get }
+  var connection: ConnectionOptions { get }
+  var outputOptions: OutputOptions { get }
+}
+
+extension FleetLookCommand {
+  /// The whole of such a command.
+  ///
+  /// - Parameters:
+  ///   - view: What is shown of each report.
+  ///   - options: Those that the single command needs to come to the same verdict; nil: it is not given.
+  ///   - textfile: Where the metrics go; nil: nowhere.
+  /// - Throws: The worst exit status, unless all is well.
+  func look<Report>(
+    _ view: FleetView<Report>, options: KeyValuePairs<String, String?> = [:], textfile: String?,
+    _ look: @escaping @Sendable (ManagedCluster) async throws -> Report
+  ) async throws {
+    let console = outputOptions.begin("fleet \(view.command)")
+    let (fleet, secrets) = (clusters.load(), await FleetSecrets(connection))
+    let (timeout, isVerbose) = (connection.connectTimeout, connection.verbose)
+    let rows = await Interruption.cancelling(Signals.listen) {
+      var done = 0
+      console.transient("Looking at \(FleetText<Report>.count(fleet.entries.count))")
+      return await fleet.look { cluster in
+        (cluster.secrets, cluster.connectTimeout) = (secrets, timeout)
+        cluster.onEvent = { event in
+          guard case .plugin(let note) = event.content, isVerbose || note.level == .warning else { return }
+          console.complaint("\(event.cluster): \(note.sentence)")
+        }
+        return try await look(cluster)
+      } onRow: { _ in
+        done += 1
+        console.transient("Looked at \(done) of \(FleetText<Report>.count(fleet.entries.count))")
+      }
+    }
+    let finished = rows.filter { $0.verdict != .incomplete(.interrupted) }
+    let text = FleetText(
+      view: view, rows: finished, console: console, pluginFolders: clusters.pluginDir,
+      options: options.compactMap { name, value in value.map { " \(name) \(ShellWord.quoted($0))" } }.joined())
+    text.showRows()
+    var status = rows.first.flatMap { ExitStatus($0.verdict) }
+    if case .failure(let problem)? = rows.first?.result, problem.cause == .interrupted {
+      let now =
+        "\(rows.count - finished.count) of \(FleetText<Report>.count(rows.count)) not looked at"
+        + (textfile.map { "; \($0) is unchanged" } ?? "")
+      ProblemReport(console: console).report(Diagnostics(failures: problem.diagnostics.flatMap(\.failures), now: now))
+      throw console.end(ExitStatus.interrupted.code)
+    }
+    do { if let textfile { try PrometheusText.write(text.metrics, to: textfile) } } catch {
+      ProblemReport(console: console).report(error, now: ClusterProblem.nothingChanged)
+      status = .failed
+    }
+    text.summarize(status)
+    if let status { throw status.code }
+  }
+}
