@@ -28,7 +28,7 @@ struct Benchmark: Sendable {
   static let all =
     [
       bootstrap, process, roundTrips, secondApply, installing, certificates, plugins, startUp, snapshotDiff, upload,
-      restart, wholeInstall,
+      fleet, restart, wholeInstall,
     ] + [250, 2000].flatMap(withDatabase)
 
   static let bootstrap = Benchmark(
@@ -208,6 +208,29 @@ struct Benchmark: Sendable {
       Figure(title: "the store s3 / aws s3 cp", unit: "", limit: 1) { ratio($0("quorate", "wall"), $0("aws", "wall")) },
       Figure(title: "peak memory with 1 GB", unit: "MB", digits: 0, limit: 100) { $0("quorate", "memory") },
       Figure(title: "peak memory with 8 GB", unit: "MB", digits: 0, limit: 100) { $0("large", "memory") },
+    ])
+
+  static let fleet = Benchmark(
+    name: "fleet", title: "the health of many clusters of three, over SSH with 50 ms of latency",
+    series: [
+      Series(title: "clusters", series: "fleet", metric: "clusters", unit: "", digits: 0),
+      Series(title: "quorate fleet health", series: "fleet", metric: "wall", digits: 1),
+      Series(title: "  its processor time here", series: "fleet", metric: "cpu", digits: 1),
+      Series(title: "quorate health in a shell loop", series: "loop", metric: "wall", digits: 1),
+      Series(title: "  its processor time here", series: "loop", metric: "cpu", digits: 1),
+      Series(title: "the fleet, ten silent ones and a broken file", series: "mixed", metric: "wall", digits: 1),
+      Series(title: "one silent cluster", series: "one-silent", metric: "wall", digits: 1),
+      Series(title: "ten silent clusters", series: "ten-silent", metric: "wall", digits: 1),
+    ],
+    figures: [
+      Figure(title: "fleet / shell loop", unit: "", limit: 0.5) { ratio($0("fleet", "wall"), $0("loop", "wall")) },
+      Figure(title: "peak memory", unit: "MB", digits: 0, limit: 300) { $0("fleet", "memory") },
+      Figure(title: "ten silent clusters", unit: "timeouts", limit: 1.1) {
+        ratio($0("ten-silent", "wall"), $0("one-silent", "wall"))
+      },
+      Figure(title: "what they add to the fleet", unit: "timeouts") {
+        ratio(difference($0("mixed", "wall"), $0("fleet", "wall")), $0("one-silent", "wall"))
+      },
     ])
 
   static func difference(_ a: Double?, _ b: Double?) -> Double? { a.flatMap { a in b.map { a - $0 } } }
