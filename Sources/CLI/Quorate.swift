@@ -37,7 +37,10 @@ struct Quorate: AsyncParsableCommand {
         ]),
       CommandGroup(
         name: "Inspection",
-        subcommands: [StatusCommand.self, HealthCommand.self, DiffCommand.self, VerifyCommand.self, RunsCommand.self]),
+        subcommands: [
+          StatusCommand.self, HealthCommand.self, DiffCommand.self, VerifyCommand.self, RunsCommand.self,
+          FleetCommand.self,
+        ]),
       CommandGroup(
         name: "Maintenance",
         subcommands: [
