@@ -161,6 +161,9 @@ let package = Package(
       resources: [.embedInCode("Supplies/packages.sh")]),
     // Snapshots on the operator's side: taking, checking, keeping, pruning, proving and comparing them.
     module("Backups", needs: ["QuorateCore", "QuorateEtcd", "QuoratePKI", "QuorateProcesses", "FolderStore"]),
+    // Why a cluster is slow: what is measured on its hosts, the causes that follow from it, and pages that show them.
+    module(
+      "Diagnosis", needs: ["QuorateCore", "QuorateConfiguration"], resources: [.embedInCode("Watching/watch.sh")]),
     module("Systemd", needs: ["QuorateContracts"]),
     module("Processes", needs: ["QuorateContracts", "CSpawn"], exclude: ["CSpawn"]),
     module("Reading", needs: ["QuorateContracts", "QuorateKubeadm", "CLibYAML"], exclude: ["CLibYAML"]),
@@ -204,7 +207,7 @@ let package = Package(
       "Bundle",
       needs: [
         "QuorateBundledPlugins", "QuorateCore", "QuorateConfiguration", "QuoratePKI", "QuorateEtcd", "QuorateProcesses",
-        "QuorateProvisioning", "QuorateBackups", "QuoratePluginHost", "QuoratePluginDirectory",
+        "QuorateProvisioning", "QuorateBackups", "QuorateDiagnosis", "QuoratePluginHost", "QuoratePluginDirectory",
       ]),
     library("CLibYAML", in: "Reading", pkgConfig: "yaml-0.1", package: "libyaml-dev"),
     library("COpenSSL", in: "PKI", pkgConfig: "libcrypto", package: "libssl-dev"),
@@ -216,7 +219,7 @@ let package = Package(
       dependencies: [
         "QuorateCore", "QuorateConfiguration", "QuorateBundle", "QuorateEtcd", "QuoratePKI", "QuorateProvisioning",
         "QuoratePluginHost", "QuoratePluginDirectory", "QuoratePluginTrial", "QuoratePluginTemplates",
-        "QuorateBackups", "QuorateProcesses", "CCommit", "CArguments",
+        "QuorateBackups", "QuorateDiagnosis", "QuorateProcesses", "CCommit", "CArguments",
         .product(name: "ArgumentParser", package: "swift-argument-parser"),
       ],
       path: "Sources/CLI", exclude: ["CCommit", "CArguments"], swiftSettings: settings),
@@ -338,6 +341,7 @@ let package = Package(
       ],
       resources: [.copy("Cases")]),
     tests("Backups", needs: ["QuorateBackups", "QuorateCore", "QuorateEtcdAPI", "QuorateTesting", "SnapshotMaker"]),
+    tests("Diagnosis", needs: ["QuorateDiagnosis", "QuorateCore"]),
     tests("Bundle", needs: ["QuorateBundle", "QuorateTesting"]),
     tests("Provisioning", needs: ["QuorateProvisioning", "QuoratePlan", "QuorateProcesses", "QuorateTesting"]),
     tests(

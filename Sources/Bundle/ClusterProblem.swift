@@ -56,6 +56,8 @@ public struct ClusterProblem: Error, Sendable, CustomStringConvertible {
   public var change: ClusterChange?
   /// What was not reported as an event before.
   package var diagnostics: [Diagnostics]
+  /// How the stages of its plan ended; nil: none was begun.
+  var report: RunReport?
   /// Whether all is done but the edit of the configuration's file.
   package var isOfFileOnly = false
 

@@ -45,6 +45,9 @@ public struct ManagedCluster: Sendable {
   /// How many seconds connecting to a host may take; nil: the transport's own setting.
   public var connectTimeout: Double?
 
+  /// One of ``pipelines``, whose commands run around an upgrade, a defragmentation, a rotation of the CA or a change of
+  /// members. It must have that goal.
+  public var pipeline: String?
   /// Whether calls that carry out a plan return when it is made. They take no lock, and change nothing.
   public var isDryRun = false
   /// The result of a dry run that somebody has reviewed. The same call plans again, and goes on only if it would do the same.
@@ -62,6 +65,8 @@ public struct ManagedCluster: Sendable {
   /// Whether each member's failure to give a snapshot is reported when it happens, instead of once for each reason.
   package var reportsEachFailure = false
   package var finder: PluginFinder
+  /// Whether nothing is known of the hosts but how to log in.
+  var hasOnlyLogins = false
   /// The configuration; nil: the specification was made in code, or is a saved plan's.
   package var loaded: LoadedConfiguration?
   /// The file that it was read from, which verbs keep up to date; nil: there is none.
@@ -135,7 +140,7 @@ public struct ManagedCluster: Sendable {
       issuer: PluginChoice("openssl"), serviceManager: PluginChoice("process"),
       manifestWriter: PluginChoice("unit-file"))
     self.init(finder.completed(spec, baseFolder: ThisMachine.workingFolder))
-    self.finder = finder
+    (self.finder, hasOnlyLogins) = (finder, true)
   }
 }
 

@@ -38,14 +38,15 @@ struct Quorate: AsyncParsableCommand {
       CommandGroup(
         name: "Inspection",
         subcommands: [
-          StatusCommand.self, HealthCommand.self, DiffCommand.self, VerifyCommand.self, RunsCommand.self,
+          StatusCommand.self, HealthCommand.self, DoctorCommand.self, DiffCommand.self, VerifyCommand.self,
+          RunsCommand.self,
           FleetCommand.self,
         ]),
       CommandGroup(
         name: "Maintenance",
         subcommands: [
           MemberCommand.self, CertsCommand.self, UpgradeCommand.self, RollCommand.self, DefragCommand.self,
-          AlarmsCommand.self,
+          AlarmsCommand.self, UpkeepCommand.self,
           UnlockCommand.self, ResetCommand.self,
         ]),
       CommandGroup(name: "Backup", subcommands: [SnapshotCommand.self, RestoreCommand.self]),
@@ -66,7 +67,7 @@ struct Quorate: AsyncParsableCommand {
     signal(SIGPIPE, SIG_IGN)
     // The process of a plugin, which this program starts itself: not a command for people.
     await PluginHostProgram.run(ifMeantBy: arguments)
-    if let unknown = UnknownCommand.find(in: arguments) { unknown.end() }
+    if let unknown = UnknownCommand.find(in: arguments) { unknown.end(Console.beforeParsing(arguments)) }
     do {
       var command = try parseAsRoot(Array(arguments.dropFirst()))
       if var asynchronous = command as? any AsyncParsableCommand {
@@ -83,8 +84,13 @@ struct Quorate: AsyncParsableCommand {
       let message = fullMessage(for: error)
       guard message.hasPrefix("Error: ") else { exit(withError: error) }
       // The parser's errors begin as ours do.
-      let console = Console(format: .text)
+      let console = Console.beforeParsing(arguments)
+      if console.format == .json {
+        let what = message.dropFirst(7).prefix { $0 != "\n" }
+        console.result(Finding(.error, code: "usage.arguments", what: String(what), fix: "see --help").json.text)
+      }
       console.complaint(console.styled("error:", .red) + message.dropFirst(6))
+      _ = console.end(exitCode(for: error))
       Glibc.exit(exitCode(for: error).rawValue)
     }
   }
@@ -123,17 +129,34 @@ private struct UnknownCommand {
   }
 
   /// Tells it, and ends the process.
-  func end() -> Never {
+  func end(_ console: Console) -> Never {
     let near = NearestName.find(name, among: known)
     let meant = Self.elsewhere[parent + name] ?? near.map { parent + $0 }
     let sorted = known.sorted { ($0 == near ? 0 : 1, $0) < ($1 == near ? 0 : 1, $1) }
     let list = sorted.map { parent + $0 }.joined(separator: ", ")
-    ProblemReport(console: Console(format: .text)).report(
+    ProblemReport(console: console).report(
       Finding(
         .error, code: "usage.unknown-command",
         what: "no command `\(parent)\(name)`" + (meant.map { "; did you mean `\($0)`?" } ?? ""),
         fix: "the commands are \(list); `quorate \(parent)--help` describes them"))
-    Glibc.exit(ExitStatus.usage.rawValue)
+    Glibc.exit(console.end(ExitStatus.usage.code).rawValue)
+  }
+}
+
+extension Console {
+  /// Begins the output for arguments that cannot be parsed, in the format that they ask for.
+  fileprivate static func beforeParsing(_ arguments: [String]) -> Console {
+    let words = arguments.dropFirst().prefix { $0 != "--" }.flatMap { $0.split(separator: "=", maxSplits: 1) }
+    let isJSON = zip(words, words.dropFirst()).contains { ["-o", "--output"].contains($0) && $1 == "json" }
+    let console = Console(format: isJSON ? .json : .text)
+    var (command, path): (any ParsableCommand.Type, [Substring]) = (Quorate.self, [])
+    for word in words {
+      guard let part = command.configuration.subcommands.first(where: { $0.configuration.commandName == String(word) })
+      else { break }
+      (command, path) = (part, path + [word])
+    }
+    console.begin(path.joined(separator: " "))
+    return console
   }
 }
 

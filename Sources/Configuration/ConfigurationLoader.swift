@@ -111,6 +111,7 @@ public struct ConfigurationLoader: Sendable {
     let spec = assembly.assemble()
     findings.merge(assembly.findings)
     result.pipelines = assembly.pipelines
+    result.upkeep = assembly.upkeep
     if !findings.hasErrors, var spec {
       spec.pluginFolders = result.pluginFolders
       result.spec = spec

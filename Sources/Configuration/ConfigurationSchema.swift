@@ -113,6 +113,7 @@ public struct ConfigurationSchema: Sendable {
         "backups", .object(backups),
         "How old the backups in that store may be. If they are older, `quorate status` and `quorate health` warn, and end "
           + "with the exit status 2."),
+      SchemaKey("upkeep", .object(upkeep), "What `quorate upkeep` does, and when. What is left out is never done."),
       SchemaKey(
         "install", .object(install),
         "Where `quorate apply` gets what hosts lack: etcd, or the kubelet, containerd and their images. Without this, it installs "
@@ -248,7 +249,7 @@ public struct ConfigurationSchema: Sendable {
       SchemaKey("peer", .integer(minimum: 1, maximum: 65535), default: "2380", "For other members, TLS."),
       SchemaKey(
         "metrics", .integer(minimum: 1, maximum: 65535), default: "2381",
-        "For probes and metrics, plain HTTP on the loopback address."),
+        "For probes and metrics, plain HTTP on the loopback address; see `spec.etcd.metrics`."),
     ])
   }
 
@@ -268,6 +269,10 @@ public struct ConfigurationSchema: Sendable {
       SchemaKey(
         "dataFolder", .string(form: ConfigurationForm.dataFolder), default: "/var/lib/etcd",
         "etcd's data folder on every host."),
+      SchemaKey(
+        "metrics", .oneOf(["loopback", "network"]), default: "loopback",
+        "Where members serve their metrics and health. With `network`, that is also on each host's address, by plain "
+          + "HTTP and without a certificate. No key or value can be read there."),
       SchemaKey(
         "extraArgs", .map(of: .scalar(form: ConfigurationForm.argument)), example: "{quota-backend-bytes: 8589934592}",
         "Further arguments for every member's etcd, by flag name without dashes. The flags that Quorate manages are "
@@ -309,12 +314,35 @@ public struct ConfigurationSchema: Sendable {
   private var pipelines: SchemaType { .map(of: .anyOf([pipelineParts, .object(pipeline)])) }
 
   private var pipeline: SchemaObject {
-    SchemaObject([
+    SchemaObject(
+      [
+        SchemaKey(
+          "goal", .oneOf((Goal.withPipelines + Goal.withHooks).map(\.rawValue)), default: Goal.bootstrap.rawValue,
+          "What the plan is for. A plain list is a pipeline with the default. One with another goal is given to its verb "
+            + "with `--pipeline`, and only adds commands: no stage is left out."),
+        SchemaKey("parts", pipelineParts, default: "all stages of the goal", "Its parts, in the goal's order."),
+      ] + closingKeys)
+  }
+
+  /// The commands for the end of a run.
+  var closingKeys: [SchemaKey] {
+    [
       SchemaKey(
-        "goal", .oneOf(Goal.withPipelines.map(\.rawValue)), default: Goal.bootstrap.rawValue,
-        "What the plan is for. A plain list is a pipeline with this goal."),
-      SchemaKey("parts", pipelineParts, required: true, "Its parts, in the goal's order."),
-    ])
+        "onFailure", .list(of: .object(closingCommand)),
+        "Commands on the operator's machine if the run fails or is interrupted. The error is in their environment."),
+      SchemaKey("always", .list(of: .object(closingCommand)), "Commands there after those, however the run has ended."),
+    ]
+  }
+
+  private var closingCommand: SchemaObject {
+    SchemaObject(
+      [
+        SchemaKey(
+          "command", .list(of: .scalar(form: TextForm.text)), required: true, example: "[./notify]",
+          "A program and its arguments. No shell reads them."),
+        SchemaKey("on", .oneOf([PipelineCommand.operatorName]), "It runs on the operator's machine anyway."),
+        SchemaKey("name", .string(form: TextForm.name), "Its name in the output."),
+      ] + command.keys.filter { ["timeout", "mayFail"].contains($0.name) })
   }
 
   private var pipelineParts: SchemaType {

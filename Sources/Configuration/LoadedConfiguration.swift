@@ -20,6 +20,8 @@ public struct LoadedConfiguration: Sendable {
   public var pluginFolders: [String] = []
   /// Why its plugin folders are unknown: faults of the whole file, or of `pluginFolders`.
   public var pluginFolderErrors: [Finding] = []
+  /// The policy under `spec.upkeep`; nil: there is none.
+  public var upkeep: UpkeepPolicy?
 
   /// Whether the cluster can be worked with.
   public var isUsable: Bool { spec != nil }

@@ -6,7 +6,8 @@
 /// nothing may be assumed of their order.
 ///
 /// **How often.** ``authority(_:)`` is called once in a run that issues a certificate or writes a CA made by that run,
-/// and not in any other run. `quorate plugins doctor` also calls it, if a CA exists. ``issue(_:)`` is called once when
+/// and by `quorate plugins doctor` if a CA exists. If the issuer keeps the key and the configuration does not name the CA's
+/// certificate, it is also called for each plan that could issue certificates. ``issue(_:)`` is called once when
 /// certificates are due, and at most three times if requests were refused as retryable. A request that was answered
 /// ``IssueAnswer/pending(token:awaiting:)`` comes again in later runs, never in the same one: the same bytes, with the
 /// token, as long as the same certificate is wanted. The issuer is not told when it is no longer wanted.

@@ -36,6 +36,8 @@ public struct PluginDescriptor: Sendable, Codable, Hashable {
   public var needsAuthorityKey: Bool?
   /// Not encoded: a plugin from outside has those of the bundled plugin that it wraps or replaces.
   package var capabilities: Set<PluginCapability> = []
+  /// The bundled plugin that it wraps; nil: none. Not encoded either.
+  package var wraps: String?
 
   private enum CodingKeys: CodingKey {
     case id, kind, version, summary, settings, manifestForm, keepsAuthorityKey, needsAuthorityCertificate,

@@ -20,10 +20,10 @@
 /// **Cancellation.** Nothing to undo; a call that is cancelled may simply return.
 ///
 /// **Errors.** A host that is not fit is a ``Finding`` in the reply, so that all of them are reported together. A
-/// thrown ``PluginError`` means that the plugin itself cannot continue and ends the command. A file that is wanted and
-/// was not among the probes ends it too. Nothing is retried.
+/// thrown ``PluginError`` means that the plugin itself cannot continue and ends the command. Nothing is retried.
 public protocol ServiceManager: Sendable {
-  /// What it must know about a host to say what the host needs, including every file that it may want to write.
+  /// What it must know about a host to say what the host needs, including every file that it may want to write. A file
+  /// that is left out here costs one more command on each host.
   func probes(for member: MemberContext) async throws(PluginError) -> [Probe]
 
   /// The desired state of the host's service, given the answers to its probes.

@@ -36,6 +36,8 @@ public enum Goal: Sendable, Hashable {
 
   /// The goals that have a pipeline of their own, and whose stages a configuration's pipelines may choose from.
   public static let withPipelines: [Goal] = [.bootstrap]
+  /// The goals whose pipelines only add commands: their stages are all carried out, named or not.
+  package static let withHooks: [Goal] = [.upgrade, .defragment, .rotateCA, .addMember, .removeMember, .replaceMember]
 }
 
 extension Goal: RawRepresentable, Codable, CaseIterable {
@@ -89,7 +91,7 @@ extension Goal {
     case .pauseMember: [.pausing]
     case .resumeMember: [.starting]
     case .restoreObjects: [.snapshot, .objects]
-    case .roll: [.preparing, .rolling, .rolled]
+    case .roll: [.startingOver, .rolling, .rolled]
     case .bootstrap, .addMember, .removeMember, .replaceMember, .named:
       [
         .resuming, .service, .files, .founding, .hardening, .starting, .snapshot, .removing, .joining, .controlPlane,

@@ -126,6 +126,8 @@ public struct HostSteps: Sendable, Codable, Hashable {
   /// In ``Stage/undoing``, what each step rolls back: the index of a step among ``ownSteps`` of the host's turn. A step is
   /// carried out only if the turn got that far. Nil in plans of earlier versions.
   package var takesBack: [Int]?
+  /// The entries in the host's list of owed commands that stand from the start of this turn until it is done.
+  package var owes: [String]?
 
   /// Makes a value.
   public init(host: String, steps: [Step]) {

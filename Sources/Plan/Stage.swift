@@ -91,6 +91,10 @@ public struct Stage: Sendable, Codable, Hashable {
   public var issuer: PluginChoice?
   /// How this stage reaches its hosts, if a pipeline says so.
   public var transport: PluginChoice?
+  /// The entry that it adds to the first host's list of owed commands when it begins.
+  package var owes: String?
+  /// The entry that it removes from there when it is done.
+  package var settles: String?
 
   /// Makes a stage, with the words and rules that its kind has.
   public init(
@@ -174,6 +178,8 @@ extension Stage.ID {
   package static let reconnecting = Stage.ID.named("reconnecting")
   package static let pausing = Stage.ID.named("pausing")
   package static let objects = Stage.ID.named("objects")
+  package static let owed = Stage.ID.named("owed")
+  package static let startingOver = Stage.ID.named("starting-over")
   package static let rolling = Stage.ID.named("rolling")
   package static let rolled = Stage.ID.named("rolled")
 
@@ -201,5 +207,7 @@ extension Stage {
     followsHealth = try fields.decode(Bool.self, forKey: .followsHealth)
     issuer = try fields.decodeIfPresent(PluginChoice.self, forKey: .issuer)
     transport = try fields.decodeIfPresent(PluginChoice.self, forKey: .transport)
+    owes = try fields.decodeIfPresent(String.self, forKey: .owes)
+    settles = try fields.decodeIfPresent(String.self, forKey: .settles)
   }
 }

@@ -99,6 +99,8 @@ package struct StageKind: Sendable, Hashable {
       .asksIssuerFirst),
     StageKind(.leaving, "Remove members, one at a time", done: "removed", .changesMembers),
     StageKind(.pausing, "Stop a member for work on its host", done: "stopped"),
+    StageKind(.owed, "Run the commands that an earlier run did not get to", done: "succeeded", writesFiles: false),
+    StageKind(.startingOver, "Start over", done: "ready", writesFiles: false),
     StageKind(.rolling, "Work on the hosts, one at a time", done: "done", writesFiles: false),
     StageKind(.rolled, "Clean up after the roll", done: "cleaned up", writesFiles: false),
     StageKind(.leader, "Move the leader", done: "leadership transferred"),

@@ -76,8 +76,11 @@ package struct ChildProcess: Sendable {
 
   /// Terminates a process that is no longer needed: SIGTERM first, SIGKILL after a second. A process that runs as
   /// another user (through sudo) cannot be killed. It sees the end of its input, and is reaped in the background.
-  package func end() {
+  ///
+  /// - Parameter graceSeconds: How much longer it may take to clean up before it is killed.
+  package func end(graceSeconds: Int = 0) {
     signal(SIGTERM)
+    for _ in 0..<graceSeconds * 20 where !hasEnded { poll(nil, 0, 50) }
     for wait in [1, 2, 4, 8, 16, 32, 64, 128, 256, 512] as [Int32] {
       if hasEnded { break }
       poll(nil, 0, wait)

@@ -30,9 +30,10 @@ package struct ProgramRun: Sendable {
   ///   - seconds: How long it may take.
   ///   - limit: How much of each output is kept, in bytes.
   ///   - stop: Ends it early.
+  ///   - graceSeconds: How long it may take to clean up if it is ended early.
   ///   - isCancelled: Ends it early too. It is asked ten times a second.
   package init(
-    of process: ChildProcess, seconds: Int, keeping limit: Int, stop: CallStop? = nil,
+    of process: ChildProcess, seconds: Int, keeping limit: Int, stop: CallStop? = nil, graceSeconds: Int = 0,
     isCancelled: () -> Bool = { false }
   ) {
     close(process.pipes[0])
@@ -61,7 +62,7 @@ package struct ProgramRun: Sendable {
       let isStopped = stop?.reason != nil || isCancelled()
       if isStopped || clock.now >= end {
         ending = isStopped ? .stopped : .timedOut
-        process.end()
+        process.end(graceSeconds: isStopped ? graceSeconds : 0)
         return
       }
       // If a process has closed its outputs, or passed them to a child, `poll` does not notice when it exits.

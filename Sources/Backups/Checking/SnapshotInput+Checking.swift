@@ -47,8 +47,16 @@ extension SnapshotInput {
 
   /// Counts the keys that a client would find. This reads the snapshot a second time.
   package func liveKeys(of checked: CheckedSnapshot) async throws(RunFailure) -> Int64 {
-    let keys = try await collectKeys(checked.pages, digest: ValueDigest())
+    let keys = try await collectKeys(checked.pages)
     return try await DetachedThread.run { () throws(RunFailure) in try keys.countLive() }
+  }
+
+  /// Finds out what fills it. This reads the snapshot a second time.
+  package func usage(of checked: CheckedSnapshot, keys names: ObjectKeys) async throws(RunFailure) -> SnapshotUsage {
+    let keys = try await collectKeys(checked.pages)
+    return try await DetachedThread.run { () throws(RunFailure) in
+      try SnapshotUsage(of: keys, named: names, checked.contents)
+    }
   }
 
   /// Tells a damaged file from a wrong or missing key.

@@ -10,7 +10,7 @@ extension SnapshotInput {
   ///
   /// - Parameter accepts: Which keys are collected; nil: all.
   func collectKeys(
-    _ pages: SnapshotKeyPages, digest: ValueDigest,
+    _ pages: SnapshotKeyPages, digest: ValueDigest? = nil,
     accepting accepts: (@Sendable (UnsafeRawBufferPointer) -> Bool)? = nil
   ) async throws(RunFailure) -> CollectedKeys {
     try await pass { descriptor in

@@ -8,9 +8,10 @@ extension ManagedCluster {
   /// - Returns: What was done. The members are healthy then, and the API servers reach them.
   @discardableResult
   public func apply(_ selection: StageSelection? = nil) async throws(ClusterProblem) -> ClusterChange {
-    try await withRun(for: .bootstrap) { managed in
+    let selection = savedPlan == nil ? selection : savedPlan?.selection
+    return try await withClosingCommands(of: selection?.pipeline, for: .bootstrap) { managed in
       guard let savedPlan else { return try await Workflow(managed, .bootstrap, selection).carryOut() }
-      return try await Workflow(managed, .bootstrap, savedPlan.selection).carryOut(saved: savedPlan)
+      return try await Workflow(managed, .bootstrap, selection).carryOut(saved: savedPlan)
     }
   }
 
@@ -25,10 +26,7 @@ extension ManagedCluster {
   public func selection(
     of name: String, only: [String] = [], from: String? = nil, skip: [String] = [], hosts: [String]? = nil
   ) throws(ClusterProblem) -> StageSelection {
-    let known = Goal.withPipelines.map(Pipeline.builtIn) + pipelines
-    guard let pipeline = known.first(where: { $0.name == name }) else {
-      throw .unknown(name, "there is no pipeline `\(name)`", known: known.map(\.name))
-    }
+    let pipeline = try pipeline(named: name, for: .bootstrap)
     let selection = StageSelection(pipeline, only: only, from: from, skip: skip, hosts: hosts)
     let parts = pipeline.parts.map(\.name)
     if let unknown = selection.unknownPart {
@@ -44,5 +42,19 @@ extension ManagedCluster {
     }
     try expect(hostsOrNodes: hosts ?? [])
     return selection
+  }
+
+  /// Finds a pipeline, which must have a goal.
+  func pipeline(named name: String, for goal: Goal) throws(ClusterProblem) -> Pipeline {
+    let known = Goal.withPipelines.map(Pipeline.builtIn) + pipelines
+    guard let pipeline = known.first(where: { $0.name == name }) else {
+      throw .unknown(name, "there is no pipeline `\(name)`", known: known.map(\.name))
+    }
+    guard pipeline.goal != goal else { return pipeline }
+    let failure = RunFailure(
+      code: "usage.other-goal", what: "the pipeline `\(name)` has the goal `\(pipeline.goal.rawValue)`",
+      why: "this command's is `\(goal.rawValue)`",
+      fix: pipeline.goal == .bootstrap ? "quorate run \(name)" : "give --pipeline \(name) to the command for its goal")
+    throw ClusterProblem([failure], now: ClusterProblem.nothingDone)
   }
 }

@@ -18,8 +18,9 @@ extension ManagedCluster {
   func perform(_ request: PlanRequest, writing change: ConfigurationChange?) async throws(ClusterProblem)
     -> ClusterChange
   {
-    try await withRun(for: request) { managed in
-      var workflow = Workflow(managed, request)
+    let hooks = try pipeline.map { name throws(ClusterProblem) in try pipeline(named: name, for: request.goal) }
+    return try await withClosingCommands(of: hooks, for: request) { managed in
+      var workflow = Workflow(managed, request, hooks.map { StageSelection($0) })
       workflow.change = change
       return try await workflow.carryOut()
     }

@@ -5,6 +5,7 @@ internal import QuorateCore
 struct PlanOutline: Equatable {
   private let members: [HostSpec]
   private let settings: [String]
+  private let pipeline: [String]
   private let work: Set<String>
   private let files: [String: String]
   private let risks: PlanRisks
@@ -17,6 +18,10 @@ struct PlanOutline: Equatable {
         $0 ?? ""
       } + [spec.kubernetesVersion, spec.etcdVersion].map { $0.map { "\($0)" } ?? "" }
       + spec.extraArguments.map { "\($0.name)=\($0.value)" }
+    // Each step of the user's own, by what it runs.
+    let closing = plan.selection?.pipeline.closing.map { $0.onFailure + $0.always } ?? []
+    pipeline = (plan.stages.flatMap(\.hosts).flatMap(\.steps).compactMap(\.usersCommand) + closing.map(\.summary))
+      .sorted()
     var (work, files): (Set<String>, [String: String]) = ([], [:])
     for stage in plan.stages {
       // These stages run on the leader, which may have changed since.
@@ -42,13 +47,26 @@ struct PlanOutline: Equatable {
     if let file = Set(files.keys).union(saved.files.keys).filter({ files[$0] != saved.files[$0] }).min() {
       return "\(file) has changed"
     }
+    if pipeline != saved.pipeline { return "it runs other commands of yours now" }
     return risks == saved.risks ? nil : "it has other risks now"
   }
 }
 
+extension PipelineCommand {
+  fileprivate var summary: String { arguments.joined(separator: " ") }
+}
+
 extension Step {
+  fileprivate var usersCommand: String? {
+    switch self {
+    case .run(let command): command.summary
+    case .runHere(let command): command.summary
+    default: nil
+    }
+  }
+
   /// The file that it replaces or removes, as the survey saw it.
-  fileprivate var replacedFile: (path: String, seen: ObservedFile)? {
+  var replacedFile: (path: String, seen: ObservedFile)? {
     switch self {
     case .write(let change): (change.file.path, change.seen)
     case .remove(let path, let seen, _), .setAttributes(let path, _, _, let seen, _): (path, seen)

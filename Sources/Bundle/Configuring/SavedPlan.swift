@@ -16,6 +16,12 @@ public struct SavedPlan: Sendable, Codable {
 
   private enum CodingKeys: CodingKey { case baseFolder, configuration, request }
 
+  /// What every version's plan has, and no other file.
+  private struct Heading: Decodable {
+    var format: Int
+    var goal: String
+  }
+
   init(_ plan: Plan, baseFolder: String?, configuration: ConfigurationReference?) {
     self.plan = plan
     self.baseFolder = baseFolder
@@ -44,7 +50,7 @@ public struct SavedPlan: Sendable, Codable {
   public func write(to path: String) throws {
     // A mistyped --out must not destroy the configuration or another file.
     if let old = try? OperatorFiles().read(path, limit: 16 << 20), !old.isEmpty,
-      old.first != UInt8(ascii: "{") || ThisMachine.absolute(path) == configuration?.file
+      (try? JSONDecoder().decode(Heading.self, from: Data(old))) == nil
     {
       throw RunFailure(
         code: "operator.file", what: "\(path) is not a plan, and is not overwritten", why: "",
@@ -97,48 +103,12 @@ public struct SavedPlan: Sendable, Codable {
     return saved
   }
 
-  /// - Throws: ``ClusterProblem`` if options name another configuration than its own. They would be ignored.
-  package func expect(madeFrom given: ConfigurationReference) throws(ClusterProblem) {
-    func name(_ path: String) -> Substring? { path.split(separator: "/").last }
-    guard let own = configuration else { return }
-    var isOwnFile = [ConfigurationFile.defaultName, ConfigurationFile.standardInput].contains(given.file)
-    if !isOwnFile {
-      // It may be in another folder by now, so its hosts decide. Without its variables it cannot be read.
-      var named = given
-      named.environment = own.environment
-      let hosts = { (spec: ClusterSpec) in [spec.name] + spec.hosts.map(\.peerURL) }
-      isOwnFile =
-        PluginFinder().read(named).spec.map { hosts($0) == hosts(plan.spec) }
-        ?? (ThisMachine.absolute(given.file) == own.file)
-    }
-    let hasOwnPlugins = Set(given.pluginFolders.map(name)).isSubset(of: plan.spec.pluginFolders.map(name))
-    guard !isOwnFile || !hasOwnPlugins || given.environment != nil && given.environment != own.environment else {
-      return
-    }
-    let failure = RunFailure(
-      code: "usage.other-plan", what: "the saved plan is for another configuration",
-      why: "it was made from \(own.file)" + (own.environment.map { ", environment \($0)" } ?? ""),
-      fix: "check that it is the right plan; it needs no -f, -e or --plugin-dir")
-    throw ClusterProblem([failure])
-  }
-
-  /// - Throws: ``ClusterProblem`` unless it was saved for this request.
-  func expect(_ asked: PlanRequest) throws(ClusterProblem) {
-    guard (request ?? .bootstrap) != asked else { return }
-    let failure = RunFailure(
-      code: "usage.other-plan", what: "the saved plan is for another command",
-      why: plan.goal == asked.goal ? "it was made with other arguments" : "it is a plan for \(plan.goal.rawValue)",
-      fix: "give --plan to the command that saved it, with the same arguments; `quorate show FILE` prints it")
-    throw ClusterProblem([failure])
-  }
-
-  /// - Throws: ``ClusterProblem`` unless a new plan does the same.
-  func expect(_ new: Plan) throws(ClusterProblem) {
-    guard let difference = PlanOutline(new).difference(from: PlanOutline(plan)) else { return }
-    let failure = RunFailure(
-      code: "plan.outdated", what: "the plan is no longer the one that was saved", why: difference,
-      fix: "save and review a new one: the same command, with --out instead of --plan")
-    throw ClusterProblem([failure])
+  /// The plan without the snapshot that it would take first.
+  package var withoutSnapshot: SavedPlan {
+    var saved = self
+    saved.plan.stages.removeAll { $0.id == .snapshot }
+    for index in saved.plan.stages.indices { saved.plan.stages[index].after.removeAll { $0 == .snapshot } }
+    return saved
   }
 }
 
@@ -147,7 +117,7 @@ extension ManagedCluster {
   ///
   /// - Throws: ``ClusterProblem`` if a secret that the plan refers to cannot be read.
   public init(_ saved: SavedPlan, finder: PluginFinder = PluginFinder()) throws(ClusterProblem) {
-    try saved.expect(.bootstrap)
+    try saved.checkIsMade(for: .bootstrap)
     var loader = finder.configurationLoader
     loader.workingFolder = saved.baseFolder ?? loader.workingFolder
     let (plan, findings) = loader.readingSecrets(of: saved.plan)

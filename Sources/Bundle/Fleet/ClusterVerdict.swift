@@ -28,6 +28,8 @@ public enum ClusterVerdict: Sendable, Hashable {
   /// The verdict on a look with failures; nil: there are none.
   init?(_ failures: [RunFailure]) {
     guard !failures.isEmpty else { return nil }
-    self = .incomplete(ClusterProblem.Cause(of: failures.map(\.subject)))
+    // A host that refuses the login says as little about its member as one that does not answer.
+    let subjects = failures.map { $0.isOfLostHost ? .connection(.unreachable) : $0.subject }
+    self = .incomplete(ClusterProblem.Cause(of: subjects))
   }
 }

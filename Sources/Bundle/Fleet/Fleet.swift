@@ -1,7 +1,7 @@
 internal import QuorateConfiguration
 public import QuorateCore
 
-/// Many clusters, looked at in parallel. `quorate fleet` prints its rows.
+/// Many clusters, looked at in parallel and changed one at a time. `quorate fleet` prints its rows.
 ///
 /// ```swift
 /// let fleet = Fleet(paths: ["clusters"])
@@ -113,6 +113,24 @@ public struct Fleet: Sendable {
       ($0.row.verdict.rank, $1.row.report?.urgency ?? .max, $0.index)
         < ($1.row.verdict.rank, $0.row.report?.urgency ?? .max, $1.index)
     }.map(\.row)
+  }
+
+  /// Changes the clusters, one at a time and in their order.
+  ///
+  /// - Parameters:
+  ///   - keepsGoing: Whether it continues after a cluster whose verdict is neither good nor due.
+  ///   - change: Works on one cluster.
+  /// - Returns: A row for each cluster that had its turn, the worst first.
+  public func change<Report: JudgedReport>(
+    keepsGoing: Bool = false, _ change: (inout ManagedCluster) async throws -> Report
+  ) async -> [Row<Report>] {
+    var rows: [Row<Report>] = []
+    for entry in entries {
+      let row = Row(entry: entry, result: await Self.result(of: entry, change))
+      rows.append(row)
+      guard keepsGoing && row.verdict != .incomplete(.interrupted) || [.good, .due].contains(row.verdict) else { break }
+    }
+    return rows.sorted { $0.verdict.rank < $1.verdict.rank }
   }
 
   private static func result<Report>(

@@ -23,7 +23,7 @@ extension ClusterReport: JudgedReport {
   }
 
   /// Highest without a quorum. Otherwise, the fewer members may still fail, the higher.
-  public var urgency: Int { health.hasQuorum ? -health.margin : .max }
+  public var urgency: Int { health.hasQuorum ? -health.margin : health.isQuorumUnknown == true ? .max - 1 : .max }
 }
 
 extension DriftReport: JudgedReport {

@@ -92,6 +92,37 @@ extension ManagedCluster {
     }
   }
 
+  /// Looks at the members again and again over the same connections, until the task is cancelled. A host that does not
+  /// answer is tried again each time.
+  ///
+  /// - Parameter show: Receives the members, and their health.
+  public func watchMembers(
+    every interval: Duration = .seconds(2), _ show: ([ClusterReport.Member], ClusterHealth) -> Void
+  ) async throws(ClusterProblem) {
+    var cluster = self
+    cluster.connectTimeout = connectTimeout ?? 2
+    try await cluster.withRun { managed in
+      var missing = spec.hosts
+      while !Task.isCancelled {
+        let next = ContinuousClock.now + interval
+        _ = await managed.run.connect(to: missing)
+        var survey = try await within(.seconds(8)) { () async -> Result<ManagedRun.Survey, PluginError> in
+          do throws(PluginError) { return .success(try await managed.run.survey()) } catch { return .failure(error) }
+        }.get()
+        guard !Task.isCancelled else { break }
+        await managed.run.leaveOut(survey.failures, of: &survey)
+        missing = spec.hosts.filter { survey.observed[$0.name] == nil }
+        let seen = survey.cluster(spec)
+        var unasked = MemberTrouble()
+        unasked.isUnasked = true
+        let health = ClusterHealth(seen, trouble: Dictionary(uniqueKeysWithValues: missing.map { ($0.name, unasked) }))
+        show(seen.members.map { member($0, health, survey, at: ThisMachine.moment()) }, health)
+        // A cancellation ends the loop.
+        try? await Task.sleep(until: next)
+      }
+    }
+  }
+
   private func member(
     _ seen: MemberObservation, _ health: ClusterHealth, _ survey: ManagedRun.Survey, at now: Instant
   ) -> ClusterReport.Member {

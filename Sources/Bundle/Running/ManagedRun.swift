@@ -114,7 +114,7 @@ struct ManagedRun: Sendable {
     {
       whole.findings.append(backup)
     }
-    return await checkingIssuers(of: selection.map(whole.selecting) ?? whole)
+    return await checkingIssuers(of: run.select(selection, of: whole, survey))
   }
 
   /// Adds the members' faults to a plan without changes, because correct files do not prove that a cluster serves. Any

@@ -24,7 +24,8 @@ extension OperatorCommandResult {
     switch started {
     case .failure(let error): return OperatorCommandResult(.notStarted(error.text))
     case .success(let process):
-      let run = ProgramRun(of: process, seconds: command.timeoutSeconds, keeping: outputLimit, stop: stop)
+      let run = ProgramRun(
+        of: process, seconds: command.timeoutSeconds, keeping: outputLimit, stop: stop, graceSeconds: 10)
       let ending: Ending =
         switch run.ending {
         case .ended(let status): .ended(status)

@@ -12,7 +12,7 @@ extension Workflow {
     if plan.looksAtHealth, await managed.run.health(in: survey, patience: .seconds(60)).hasWaited {
       survey = try await surveyAgain(after: plan)
     }
-    let rest = try await checkNothingIsLeft(in: survey)
+    let rest = try await checkNothingIsLeft(after: plan, in: survey)
     let seen = survey.cluster(plan.spec)
     var change = ClusterChange(
       plan: plan, report: report, health: ClusterHealth(seen), summary: PlanCounts(plan).doneText)
@@ -38,8 +38,8 @@ extension Workflow {
     return survey
   }
 
-  /// - Returns: The plan for what is left, which is empty.
-  private func checkNothingIsLeft(in survey: ManagedRun.Survey) async throws -> Plan {
+  /// - Returns: The plan for what is left, which is empty unless a saved plan did not promise it.
+  private func checkNothingIsLeft(after plan: Plan, in survey: ManagedRun.Survey) async throws -> Plan {
     var rest = try await managed.plan(request.afterwards, selection, survey: survey)
     try Task.checkCancellation()
     rest.stages.removeAll { $0.command != nil || !request.isSettled }
@@ -50,6 +50,14 @@ extension Workflow {
       guard rest.isRefused else { return rest }
       // The hosts are as planned, and something else is wrong.
       throw ClusterProblem(.unhealthy, Diagnostics(findings: rest.findings, now: now), cause: .failed)
+    }
+    if isSaved, !rest.isRefused, plan.isKept(by: survey, leaving: rest) {
+      let note = Finding(
+        .note, code: "plan.more-to-do", what: "the saved plan is carried out, and `quorate apply` has more to do",
+        why: "this version of Quorate wants other files than the one that saved it, or a host has changed since",
+        fix: "see what is left: quorate plan")
+      cluster.warn([note])
+      return rest
     }
     cluster.warn(rest.findings)
     cluster.emit(.differing(rest))
@@ -132,7 +140,9 @@ extension Workflow {
   /// The problem if something could not be done because hosts are in trouble; nil: everything was done. What a selection
   /// leaves out was not asked for.
   func leftOut(of change: ClusterChange, _ diagnostics: Diagnostics = Diagnostics()) -> ClusterProblem? {
-    guard change.plan.selection == nil, !change.plan.leftOut.isEmpty else { return nil }
+    guard change.plan.selection == nil || change.plan.goal != .bootstrap, !change.plan.leftOut.isEmpty else {
+      return nil
+    }
     let hosts = change.plan.leftOut.flatMap(\.hosts)
     var problem = ClusterProblem(after: change, diagnostics, on: hosts)
     problem.cause = .init(of: change.plan.findings(on: hosts).map(\.subject))
@@ -155,6 +165,25 @@ extension ClusterProblem {
 }
 
 extension Plan {
+  /// Whether the hosts have what this plan wrote and removed, although a new plan would do more.
+  fileprivate func isKept(by survey: ManagedRun.Survey, leaving rest: Plan) -> Bool {
+    spec.hosts.allSatisfy { host in
+      guard let seen = survey.observed[host.name]?.answers else { return false }
+      let again = Set(rest.steps(for: host.name).flatMap(\.steps).compactMap(\.replacedFile?.path))
+      // The last step on a path counts.
+      var isKept: [String: Bool] = [:]
+      for step in steps(for: host.name).flatMap(\.steps) {
+        guard let path = step.replacedFile?.path, again.contains(path) else { continue }
+        guard case .write(let change) = step, case .bytes(let bytes) = change.file.content else {
+          isKept[path] = false
+          continue
+        }
+        isKept[path] = seen.file(path).content == bytes && seen.file(path).mode == change.file.mode
+      }
+      return isKept.values.allSatisfy(\.self)
+    }
+  }
+
   fileprivate func findings(on hosts: [String]) -> [Finding] {
     findings.filter { $0.host.map(hosts.contains) ?? false }
   }

@@ -13,9 +13,11 @@ struct Workflow: Sendable {
   /// The command that continues after an interruption; nil: the same one.
   var continuation: String?
   /// Whether one plan and no other was approved.
-  private var isSaved = false
+  private(set) var isSaved = false
   /// What earlier plans of this run have done.
   private var doneBefore: [String] = []
+  /// How the stages of the last plan ended.
+  private var lastReport: RunReport?
   /// Why the configuration's file was not changed.
   private var unwritten: Diagnostics?
 
@@ -36,11 +38,19 @@ struct Workflow: Sendable {
   ///
   /// - Parameter seen: A survey that was made under the locks; nil: they are taken now.
   consuming func carryOut(from seen: ManagedRun.Survey? = nil) async throws -> ClusterChange {
-    try cluster.reviewedPlan?.expect(asked)
+    try cluster.reviewedPlan?.checkIsMade(for: asked)
     var survey = if let seen { seen } else { try await managed.survey(for: request, locking: !cluster.isDryRun) }
     request = try await managed.completed(request, survey)
     survey = try await managed.run.lookingAtControlPlane(survey, for: request)
-    return try await finish(try await managed.plan(request, selection, survey: survey), survey)
+    var plan = try await managed.plan(request, selection, survey: survey)
+    if !plan.isEmpty, !plan.isRefused, !cluster.isDryRun, case let blocked = await managed.run.hostsBlockedByLock(),
+      !blocked.isEmpty
+    {
+      if !request.goesHostByHost { try managed.check(blocked) }
+      await managed.run.leaveOut(blocked, of: &survey)
+      plan = try await managed.plan(request, selection, survey: survey)
+    }
+    return try await finish(plan, survey)
   }
 
   /// Carries out a plan that was saved, if the hosts are still as it expects.
@@ -78,6 +88,7 @@ struct Workflow: Sendable {
       problem.diagnostics.insert(unwritten, at: 0)
       problem.findings = unwritten.all + problem.findings
     }
+    problem.report = lastReport
     throw problem
   }
 
@@ -98,7 +109,7 @@ struct Workflow: Sendable {
       return ClusterChange(plan: plan, report: nil, health: health, summary: summary, request: asked)
     }
     // If nothing is left to do, no review is needed.
-    if !plan.isEmpty { try cluster.reviewedPlan?.expect(plan) }
+    if !plan.isEmpty { try cluster.reviewedPlan?.checkDoesTheSame(as: plan) }
     if plan.isEmpty, let survey, let judged {
       writeConfiguration(now: "the members are as they should be")
       if plan.looksAtHealth { _ = try await checkKubernetes(in: survey, after: plan, state: state) }
@@ -124,6 +135,7 @@ struct Workflow: Sendable {
       return report
     }
     let report = await execute(nil)
+    lastReport = report
     guard report.outcome == .done else {
       // Who is a member is settled by then; the next run must not take it back.
       let changing = plan.stages.filter { $0.rules.contains(.changesMembers) }
@@ -156,6 +168,7 @@ struct Workflow: Sendable {
     }
     guard hasMore else { return change }
     let last = await execute(report)
+    lastReport = last
     guard last.outcome == .done else { throw unfinished(last, plan) }
     change.report = last
     return change

@@ -34,9 +34,10 @@ struct ApplyCommand: ChangingCommand {
       let given = configuration.reference
       let folder = ThisMachine.absolute(given.file).split(separator: "/").dropLast().map { "/" + $0 }.joined()
       let saved = try SavedPlan.read(path).movedIfGone(to: folder)
-      try saved.expect(madeFrom: given)
+      try saved.checkIsMade(from: given)
       if let planned = saved.configuration { console.names(planned.seen(from: ThisMachine.workingFolder)) }
-      let cluster = try ManagedCluster(saved, finder: PluginOptions([]).finder())
+      let cluster = try ManagedCluster(
+        execution.noBackup ? saved.withoutSnapshot : saved, finder: PluginOptions([]).finder())
       return Invocation(
         cluster, console, connection, journaled: execution.dryRun ? nil : "apply", showsDifferences: execution.diff)
     } catch { throw ProblemReport(console: console).report(error) }

@@ -2,7 +2,7 @@ internal import ArgumentParser
 internal import QuorateBundle
 
 /// `quorate certs rotate-ca`: another CA, while clients write.
-struct CertsRotateCommand: ChangingCommand {
+struct CertsRotateCommand: HookedCommand {
   static let configuration = CommandConfiguration(
     commandName: "rotate-ca",
     abstract:
@@ -32,6 +32,7 @@ struct CertsRotateCommand: ChangingCommand {
   @OptionGroup var connection: ConnectionOptions
   @OptionGroup var outputOptions: OutputOptions
   @OptionGroup var execution: ExecutionOptions
+  @OptionGroup var hooks: PipelineOption
 
   func validate() throws {
     if undo, until != nil { throw ValidationError("--undo and --until cannot be used together.") }

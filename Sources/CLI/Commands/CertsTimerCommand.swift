@@ -73,9 +73,10 @@ struct CertsTimerCommand: AsyncParsableCommand {
     let times = [("--warn", warn), ("--critical", critical)].flatMap { option, time in
       time.map { [option, "\($0.seconds)s"] } ?? []
     }
-    let check = ["certs", "check"] + configuration.words + times + (textfile.map { ["--textfile", $0] } ?? [])
+    let cluster = configuration.words + connection.words
+    let check = ["certs", "check"] + cluster + times + (textfile.map { ["--textfile", $0] } ?? [])
     // The check that follows tells what could not be renewed.
-    let renewal = renew ? [["certs", "renew", "--yes"] + configuration.words + within(spec)] : []
+    let renewal = renew ? [["certs", "renew", "--yes"] + cluster + within(spec)] : []
     return try OperatorTimer(
       name: "quorate-certs-\(spec.name)",
       about: "\(renew ? "Renewal and check" : "Check") of the certificates of the etcd cluster \(spec.name)",

@@ -42,23 +42,23 @@ struct ConfigCommand: AsyncParsableCommand {
   }
 
   private func line(_ setting: EffectiveConfiguration.Setting) -> JSONLine {
-    var pairs: [(String, JSONLine.Value)] = [("path", .string(setting.path))]
+    var (value, isSecret, description): (JSONLine.Value, Bool, String?) = (.null, false, nil)
     switch setting.value {
-    case .known(let value, _): pairs.append(("value", JSONLine.Value(value)))
-    case .secret: pairs += [("value", .string(SecretSetting.placeholder)), ("secret", .boolean(true))]
-    case .described(let words): pairs += [("value", .null), ("description", .string(words))]
+    case .known(let known, _): value = JSONLine.Value(known)
+    case .secret: (value, isSecret) = (.string(SecretSetting.placeholder), true)
+    case .described(let words): description = words
     }
-    guard origins else { return JSONLine("setting", pairs) }
-    guard let origin = setting.origin else {
-      return JSONLine("setting", pairs + [("origin", .string("default"))])
-    }
-    pairs += [
-      ("origin", .string(origin.kind)), ("file", .string(origin.position.file)),
-      ("line", .integer(origin.position.line)), ("column", .integer(origin.position.column)),
-      ("environment", .optional(origin.environment)),
-    ]
-    if !origin.references.isEmpty { pairs.append(("references", .strings(origin.references.map(\.description)))) }
-    return JSONLine("setting", pairs)
+    let origin = origins ? setting.origin : nil
+    return JSONLine(
+      "setting",
+      [
+        ("path", .string(setting.path)), ("value", value), ("secret", .boolean(isSecret)),
+        ("description", .optional(description)), ("origin", .optional(origins ? origin?.kind ?? "default" : nil)),
+        ("file", .optional(origin?.position.file)), ("line", origin.map { .integer($0.position.line) } ?? .null),
+        ("column", origin.map { .integer($0.position.column) } ?? .null),
+        ("environment", .optional(origin?.environment)),
+        ("references", .strings(origin?.references.map(\.description) ?? [])),
+      ])
   }
 }
 

@@ -2,7 +2,7 @@ internal import ArgumentParser
 internal import QuorateBundle
 
 /// `quorate defrag`.
-struct DefragCommand: ChangingCommand {
+struct DefragCommand: HookedCommand {
   static let configuration = CommandConfiguration(
     commandName: "defrag", abstract: "Frees unused space in the members' databases, one member at a time.",
     discussion: """
@@ -35,6 +35,7 @@ struct DefragCommand: ChangingCommand {
   @OptionGroup var connection: ConnectionOptions
   @OptionGroup var outputOptions: OutputOptions
   @OptionGroup var execution: ExecutionOptions
+  @OptionGroup var hooks: PipelineOption
 
   func run() async throws {
     let request = way.map { PlanRequest.defragmenting(names, compacting: compact, offline: $0 == .offline) }

@@ -5,8 +5,8 @@ internal import QuorateBundle
 /// `quorate export`: what a Kubernetes control plane needs of the cluster.
 struct ExportCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "export", abstract: "Gives a Kubernetes control plane what it needs to use the cluster.",
-    subcommands: [ExportKubeadmCommand.self, ExportCertsCommand.self])
+    commandName: "export", abstract: "Gives a Kubernetes control plane, or Prometheus, what it needs of the cluster.",
+    subcommands: [ExportKubeadmCommand.self, ExportCertsCommand.self, ExportPrometheusCommand.self])
 }
 
 /// `quorate export kubeadm`: `etcd.external` for the control plane's kubeadm.

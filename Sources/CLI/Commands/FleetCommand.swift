@@ -1,11 +1,11 @@
 internal import ArgumentParser
 internal import QuorateBundle
 
-/// `quorate fleet`: the commands that look, for many clusters at once.
+/// `quorate fleet`: the commands that look, and upkeep, for many clusters.
 struct FleetCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "fleet", abstract: "Looks at many clusters at once: one row each, the worst first.",
-    subcommands: [Status.self, Health.self, Diff.self, Certs.self])
+    commandName: "fleet", abstract: "Looks after many clusters: one row each, the worst first.",
+    subcommands: [Status.self, Health.self, Diff.self, Certs.self, Upkeep.self])
 
   private static let discussion = """
     Exits with the worst status that the single command has for any cluster: 1, then 69, 78, 2 and 0. A file that \
@@ -50,6 +50,36 @@ struct FleetCommand: AsyncParsableCommand {
     @Option(name: .long, help: PrometheusText.help) var textfile: String?
 
     func run() async throws { try await look(.diff, textfile: textfile) { try await $0.drift() } }
+  }
+
+  struct Upkeep: FleetLookCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "upkeep", abstract: "Does what is due in each cluster, one at a time; stops at the first failure.")
+
+    @OptionGroup var clusters: FleetOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var outputOptions: OutputOptions
+
+    @Flag(name: .long, help: "Say what is due, and do nothing.") var dryRun = false
+    @Flag(name: .long, help: "Continue with the other clusters after a failure.") var keepGoing = false
+    @Option(name: .long, help: PrometheusText.help) var textfile: String?
+
+    func validate() throws {
+      if clusters.parallel != Fleet.defaultParallelism { throw ValidationError("Upkeep takes one cluster at a time.") }
+    }
+
+    func run() async throws {
+      let console = outputOptions.begin("fleet upkeep")
+      let (fleet, secrets) = (clusters.load(), await FleetSecrets(connection))
+      let rows = await fleet.change(keepsGoing: keepGoing) { cluster in
+        console.progress("\(console.arrow) \(cluster.spec.name)")
+        let journaled = dryRun ? nil : "upkeep"
+        var invocation = Invocation(cluster, console, connection, journaled: journaled, skipsIdleRuns: true)
+        invocation.cluster.secrets = secrets
+        return try await UpkeepText(invocation).runInFleet(isDryRun: dryRun)
+      }
+      try finish(rows, of: fleet.entries.count, .upkeep, console, textfile: textfile)
+    }
   }
 
   struct Certs: AsyncParsableCommand {

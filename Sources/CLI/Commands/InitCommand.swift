@@ -48,8 +48,7 @@ struct InitCommand: AsyncParsableCommand {
   }
 
   func run() async throws {
-    let console = outputOptions.console
-    if file != "-" { console.begin("init") }
+    let console = outputOptions.begin("init")
     let problems = ProblemReport(console: console)
     var starter = StarterConfiguration(hosts: hosts, user: user, name: name, kubernetesVersion: kubernetesVersion)
     starter.mirror = mirror
@@ -59,10 +58,7 @@ struct InitCommand: AsyncParsableCommand {
     guard let text = outcome.text, !outcome.findings.contains(where: { $0.severity == .error }) else {
       throw ExitStatus.usage.code
     }
-    if file == "-" {
-      console.result(text)
-      return
-    }
+    if file == "-" { return console.configuration(text) }
     do {
       try OperatorFiles().write(SecretBytes(Array(text.utf8)), to: file, mode: 0o644)
     } catch {

@@ -3,7 +3,7 @@ internal import QuorateConfiguration
 internal import QuorateBundle
 
 /// `quorate member add NAME=ADDRESS …`.
-struct MemberAddCommand: ChangingCommand {
+struct MemberAddCommand: HookedCommand {
   static let configuration = CommandConfiguration(
     commandName: "add", abstract: "Adds members: each starts as a learner, and gets its vote once it has caught up.",
     discussion: """
@@ -22,6 +22,7 @@ struct MemberAddCommand: ChangingCommand {
   @OptionGroup var connection: ConnectionOptions
   @OptionGroup var outputOptions: OutputOptions
   @OptionGroup var execution: ExecutionOptions
+  @OptionGroup var hooks: PipelineOption
   @OptionGroup var installation: InstallationOptions
 
   func run() async throws {

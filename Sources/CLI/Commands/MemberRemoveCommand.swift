@@ -3,7 +3,7 @@ internal import QuorateConfiguration
 internal import QuorateBundle
 
 /// `quorate member remove NAME …`.
-struct MemberRemoveCommand: ChangingCommand {
+struct MemberRemoveCommand: HookedCommand {
   static let configuration = CommandConfiguration(
     commandName: "remove", abstract: "Removes members from the cluster; their data stays on their hosts.",
     discussion: """
@@ -18,6 +18,7 @@ struct MemberRemoveCommand: ChangingCommand {
   @OptionGroup var connection: ConnectionOptions
   @OptionGroup var outputOptions: OutputOptions
   @OptionGroup var execution: ExecutionOptions
+  @OptionGroup var hooks: PipelineOption
 
   func run() async throws {
     try await prepare("member remove").change(execution, next: "quorate status") { try await $0.removeMembers(names) }

@@ -3,7 +3,7 @@ internal import QuorateConfiguration
 internal import QuorateBundle
 
 /// `quorate member replace OLD NEW=ADDRESS`.
-struct MemberReplaceCommand: ChangingCommand {
+struct MemberReplaceCommand: HookedCommand {
   static let configuration = CommandConfiguration(
     commandName: "replace", abstract: "Replaces one member with another.",
     discussion: """
@@ -26,6 +26,7 @@ struct MemberReplaceCommand: ChangingCommand {
   @OptionGroup var connection: ConnectionOptions
   @OptionGroup var outputOptions: OutputOptions
   @OptionGroup var execution: ExecutionOptions
+  @OptionGroup var hooks: PipelineOption
   @OptionGroup var installation: InstallationOptions
 
   func run() async throws {

@@ -19,7 +19,7 @@ struct PipelinesCommand: AsyncParsableCommand {
     let loaded = configuration.plugins.finder(of: configuration.file).read(configuration.reference)
     // Without a configuration the built-in ones are all there is.
     let isThere = OperatorFiles().exists(configuration.file)
-    if isThere || configuration.file != ConfigurationFile.defaultName {
+    if isThere || configuration.isNamed {
       _ = try configuration.load(console)
     }
     let pipelines = Goal.withPipelines.map(Pipeline.builtIn) + (isThere ? loaded.pipelines : [])
@@ -48,6 +48,8 @@ private struct PipelineText {
 
   func lines() -> [String] {
     let isBuiltIn = pipeline.isBuiltIn
+    let closing = [("onFailure", pipeline.closing?.onFailure ?? []), ("always", pipeline.closing?.always ?? [])]
+    let last: [String] = closing.filter { !$1.isEmpty }.flatMap { ["  \($0):"] + $1.map { "    - " + Self.flow($0) } }
     return ["\(pipeline.name):\(isBuiltIn ? "  # built in" : "")", "  goal: \(pipeline.goal.rawValue)", "  parts:"]
       + pipeline.parts.flatMap { part -> [String] in
         switch part {
@@ -56,7 +58,7 @@ private struct PipelineText {
         case .run(let command): ["- run: " + Self.flow(command)]
         case .stage(let selected): Self.stage(selected)
         }
-      }.map { "    " + $0 }
+      }.map { "    " + $0 } + last
   }
 
   private static func stage(_ selected: SelectedStage) -> [String] {

@@ -31,6 +31,9 @@ struct PluginsTestCommand: AsyncParsableCommand {
       """)
   var file: String?
 
+  @Option(name: [.customShort("e"), .long], help: "The environment in that configuration to apply.")
+  var environment: String?
+
   @Option(
     name: .long,
     help: """
@@ -112,9 +115,9 @@ struct PluginsTestCommand: AsyncParsableCommand {
 
   /// What the configuration that is named says; nothing without one.
   private func given(to subject: TrialSubject, as kind: PluginKind, _ console: Console) throws -> Given {
-    guard let file else { return Given() }
+    guard let file = file ?? environment.map({ _ in ConfigurationFile.defaultName }) else { return Given() }
     let finder = PluginOptions(subject.folder.map { [$0] } ?? []).finder()
-    let loaded = finder.configurationLoader.load(path: file)
+    let loaded = finder.configurationLoader.load(path: file, environment: environment)
     let problems = ProblemReport(console: console)
     let errors = loaded.findings.filter { $0.severity == .error }
     for var finding in errors {

@@ -6,6 +6,6 @@ struct SnapshotCommand: AsyncParsableCommand {
     commandName: "snapshot", abstract: "Takes, checks, proves and prunes snapshots of the cluster's data.",
     subcommands: [
       SnapshotSaveCommand.self, SnapshotListCommand.self, SnapshotStatusCommand.self, SnapshotProveCommand.self,
-      SnapshotPruneCommand.self, SnapshotDiffCommand.self, SnapshotTimerCommand.self,
+      SnapshotPruneCommand.self, SnapshotDiffCommand.self, SnapshotUsageCommand.self, SnapshotTimerCommand.self,
     ])
 }

@@ -95,7 +95,7 @@ struct SnapshotTimerCommand: AsyncParsableCommand {
   /// The words that take one snapshot.
   private func saving(_ spec: ClusterSpec) throws(RunFailure) -> [String] {
     let destination = try checkedFolder().map { [$0 + ($0.hasSuffix("/") ? "" : "/")] } ?? []
-    return ["snapshot", "save"] + configuration.words + store + throughWords + destination
+    return ["snapshot", "save"] + configuration.words + connection.words + store + throughWords + destination
   }
 
   private var throughWords: [String] { through.map { ["--through", $0] } ?? [] }

@@ -3,7 +3,7 @@ internal import QuorateConfiguration
 internal import QuorateBundle
 
 /// `quorate upgrade`: another version of Kubernetes or etcd, member by member.
-struct UpgradeCommand: ChangingCommand {
+struct UpgradeCommand: HookedCommand {
   static let configuration = CommandConfiguration(
     commandName: "upgrade", abstract: "Moves the members to another version, one at a time, the leader last.",
     discussion: """
@@ -28,6 +28,7 @@ struct UpgradeCommand: ChangingCommand {
   @OptionGroup var connection: ConnectionOptions
   @OptionGroup var outputOptions: OutputOptions
   @OptionGroup var execution: ExecutionOptions
+  @OptionGroup var hooks: PipelineOption
   @OptionGroup var installation: InstallationOptions
 
   func run() async throws {

@@ -35,12 +35,15 @@ struct ConfigurationOptions: ParsableArguments {
   /// - Parameter readsDefault: Whether cluster.yaml is read although the user has not named it. Its faults do not count.
   /// - Throws: The exit status for a wrong configuration that the user has named.
   func loadIfAny(_ console: Console, readsDefault: Bool) throws -> ManagedCluster {
-    guard file == ConfigurationFile.defaultName else { return try load(console) }
+    guard !isNamed else { return try load(console) }
     let finder = plugins.finder(of: file)
     let isThere = readsDefault && OperatorFiles().exists(file)
     return (isThere ? try? ManagedCluster(finder.read(reference), reference, finder) : nil)
       ?? ManagedCluster(logins: [], finder: finder)
   }
+
+  /// Whether an option asks for a configuration, so that there must be one.
+  var isNamed: Bool { file != ConfigurationFile.defaultName || environment != nil }
 
   /// What names the same configuration to another command.
   var arguments: String { reference.arguments }

@@ -48,6 +48,11 @@ struct ConnectionOptions: ParsableArguments {
     }
   }
 
+  /// The options that a timer passes on.
+  var words: [String] {
+    (connectTimeout.map { ["--connect-timeout", "\($0.seconds)"] } ?? []) + (verbose ? ["--verbose"] : [])
+  }
+
   /// Asks no one.
   static var none: TerminalSecrets {
     TerminalSecrets(asksForBecomePassword: false, becomeDescriptor: nil, keyDescriptor: nil)

@@ -13,6 +13,9 @@ struct PluginLookupOptions: ParsableArguments {
   )
   var file: String?
 
+  @Option(name: [.customShort("e"), .long], help: "The environment in the configuration to apply.")
+  var environment: String?
+
   // Not the group itself: see `ConfigurationOptions`.
   @Option(name: .long, help: PluginOptions.help) var pluginDir: [String] = []
 
@@ -27,12 +30,13 @@ struct PluginLookupOptions: ParsableArguments {
   func look(_ console: Console) throws -> PluginLookup {
     let finder = plugins.finder(of: file)
     let name = file ?? ConfigurationFile.defaultName
-    guard file != nil || access(name, F_OK) == 0 else {
+    guard file != nil || environment != nil || access(name, F_OK) == 0 else {
       return PluginLookup(finder: finder, configured: [], baseFolder: ThisMachine.workingFolder, loaded: nil)
     }
-    let loaded = finder.configurationLoader.load(path: name)
-    guard loaded.pluginFolderErrors.isEmpty else {
-      ProblemReport(console: console).report(loaded.pluginFolderErrors)
+    let loaded = finder.configurationLoader.load(path: name, environment: environment)
+    let isUnknown = environment.map { !loaded.environments.contains($0) } ?? false
+    guard loaded.pluginFolderErrors.isEmpty, !isUnknown else {
+      ProblemReport(console: console).report(isUnknown ? loaded.findings : loaded.pluginFolderErrors)
       throw ExitStatus.configuration.code
     }
     return PluginLookup(

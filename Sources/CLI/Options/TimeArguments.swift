@@ -11,6 +11,13 @@ struct LifetimeArgument: ExpressibleByArgument, Equatable {
     }
     self.seconds = seconds
   }
+
+  /// The same time, to be typed again.
+  var text: String {
+    let units: [(seconds: Int64, name: String)] = [(86_400, "d"), (3600, "h"), (60, "m")]
+    return units.first { seconds.isMultiple(of: $0.seconds) }.map { "\(seconds / $0.seconds)\($0.name)" }
+      ?? "\(seconds)s"
+  }
 }
 
 /// A short time, written as in the configuration: `90s`, `5m`. A number alone means seconds.

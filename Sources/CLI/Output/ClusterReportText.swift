@@ -47,6 +47,7 @@ struct ClusterReportText {
       }
       Table(rows: rows).show(console)
     }
+    if health.isQuorumUnknown == true { return console.result("  quorum unknown") }
     guard health.voters > 0 else { return }
     console.result(
       "  quorum \(health.healthyVoters) of \(health.voters), \(health.quorum) needed: \(health.marginText); leader "
@@ -127,7 +128,8 @@ extension ClusterReport {
     JSONLine(
       "summary",
       [
-        ("healthy", .boolean(health.isHealthy && isControlPlaneHealthy)), ("quorum", .boolean(health.hasQuorum)),
+        ("healthy", .boolean(health.isHealthy && isControlPlaneHealthy)),
+        ("quorum", health.isQuorumUnknown == true ? .null : .boolean(health.hasQuorum)),
         ("voters", .integer(health.voters)), ("healthyVoters", .integer(health.healthyVoters)),
         ("needed", .integer(health.quorum)), ("margin", .integer(health.margin)), ("leader", .optional(leader)),
         ("clusterIds", .strings(health.clusterIDs.map { "\($0)" })),

@@ -106,6 +106,16 @@ final class Console: Sendable {
     }
   }
 
+  /// Prints lines in the place of the last ones. Without a terminal they follow each other.
+  ///
+  /// - Returns: Whether they could be written.
+  func redraw(_ lines: [String], over count: Int) -> Bool {
+    let start = count == 0 ? "" : isLive ? "\u{1B}[\(count)F\u{1B}[J" : "\n"
+    // Lines that are too long are cut off by the terminal, so that the next ones cover them.
+    let text = harmless(lines.joined(separator: "\n"))
+    return write(start + (isLive ? "\u{1B}[?7l\(text)\u{1B}[?7h" : text), to: StandardOutput.descriptor) == nil
+  }
+
   private func harmless(_ line: String) -> String { Self.harmless(line, isStyled: usesColor) }
 
   /// A text without anything that could control a terminal. Much of it comes from others: hosts, plugins, files.

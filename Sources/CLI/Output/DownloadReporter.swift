@@ -7,10 +7,13 @@ internal import Synchronization
 final class DownloadReporter: Sendable {
   private let console: Console
   private let journal: Journal?
+  /// The cluster's name; nil: the files are for a bundle.
+  private let cluster: String?
   /// How much of each file was reported, in tenths: JSON output and journal get an object for each tenth only.
   private let told = Mutex<[String: Int]>([:])
 
-  init(console: Console, journal: Journal?) {
+  init(console: Console, journal: Journal?, cluster: String? = nil) {
+    self.cluster = cluster
     self.console = console
     self.journal = journal
   }
@@ -40,6 +43,7 @@ final class DownloadReporter: Sendable {
   }
 
   private func record(_ line: JSONLine) {
+    let line = line.stamped(cluster: cluster)
     journal?.record(line)
     if console.format == .json { console.result(line.text) }
   }

@@ -102,6 +102,11 @@ extension ConfigurationChange.Subject {
 }
 
 extension Console {
+  /// Prints a new configuration that goes to no file.
+  func configuration(_ text: String) {
+    if format == .json { object("configuration", [("text", .string(text))]) } else { result(text) }
+  }
+
   /// Shows what an outside plugin wrote, if it is for everyone: for the commands about plugins.
   func tell(_ plugin: String, _ line: PluginLogLine) {
     let note = PluginNote(plugin, line)

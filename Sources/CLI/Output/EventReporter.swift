@@ -5,6 +5,7 @@ internal import Synchronization
 final class EventReporter: Sendable {
   private let console: Console
   private let journal: Journal?
+  private let cluster: String
   private let isVerbose: Bool
   private let showsDifferences: Bool
   private let downloads: DownloadReporter
@@ -32,15 +33,16 @@ final class EventReporter: Sendable {
   ///   - isVerbose: Whether plugins' detailed notes are shown too.
   ///   - nodes: The names of the control plane's nodes.
   init(
-    console: Console, journal: Journal?, isVerbose: Bool = false, showsDifferences: Bool = false,
+    console: Console, journal: Journal?, cluster: String = "", isVerbose: Bool = false, showsDifferences: Bool = false,
     nodes: Set<String> = []
   ) {
     self.console = console
     self.journal = journal
+    self.cluster = cluster
     self.isVerbose = isVerbose
     self.showsDifferences = showsDifferences
     self.nodes = nodes
-    downloads = DownloadReporter(console: console, journal: journal)
+    downloads = DownloadReporter(console: console, journal: journal, cluster: cluster)
   }
 
   /// Takes an event of the library.
@@ -74,9 +76,10 @@ final class EventReporter: Sendable {
 
   /// Takes an event.
   func report(_ event: RunEvent) {
-    journal?.record(event.json)
+    let json = event.json.stamped(cluster: cluster)
+    journal?.record(json)
     if console.format == .json {
-      console.result(event.json.text)
+      console.result(json.text)
       return
     }
     track(event)

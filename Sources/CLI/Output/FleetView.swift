@@ -95,8 +95,26 @@ extension FleetView<CertificateReport> {
   }
 }
 
+extension FleetView<UpkeepReport> {
+  static var upkeep: FleetView {
+    func list(_ outcomes: UpkeepReport.Item.Outcome...) -> (UpkeepReport) -> String? {
+      { report in
+        let names = outcomes.flatMap(report.tasks)
+        return names.isEmpty ? nil : names.joined(separator: ", ")
+      }
+    }
+    return FleetView(
+      command: "upkeep", words: ("good", "held back", "failed"),
+      columns: ["done": list(.done), "failed": list(.failed), "left": list(.due, .held, .later)],
+      summary: { report, _ in report.summary }, gauges: { _, _ in [] },
+      due: { report in report.items.first { $0.outcome == .held }.map { "\($0.task.name): \($0.text)" } })
+  }
+}
+
 extension ClusterReport {
-  fileprivate var quorumText: String? { health.voters > 0 ? "\(health.healthyVoters) of \(health.voters)" : nil }
+  fileprivate var quorumText: String? {
+    health.voters > 0 && health.isQuorumUnknown == nil ? "\(health.healthyVoters) of \(health.voters)" : nil
+  }
 
   fileprivate var versions: [String] { Set(members.compactMap(\.observation.version)).sorted() }
 

@@ -18,7 +18,9 @@ struct HealthMetrics {
   private var ofCluster: [PrometheusText.Gauge] {
     [
       single("quorate_cluster_healthy", "Whether nothing is wrong with the cluster.", report.isHealthy ? 1 : 0),
-      single("quorate_cluster_quorum", "Whether enough members serve.", health.hasQuorum ? 1 : 0),
+      PrometheusText.gauge(
+        "quorate_cluster_quorum", "Whether enough members serve.",
+        health.isQuorumUnknown == true ? [] : [([("cluster", report.name)], health.hasQuorum ? "1" : "0")]),
       single("quorate_cluster_voters", "How many members have a vote.", health.voters),
       single("quorate_cluster_healthy_voters", "How many of them can serve.", health.healthyVoters),
       single("quorate_cluster_alarms", "How many alarms are active.", health.alarms.count),

@@ -9,6 +9,13 @@ struct JSONLine {
 
   init(_ type: String, _ pairs: [(String, Value)] = []) { self.pairs = [("type", .string(type))] + pairs }
 
+  /// The line as an event: with its cluster, and the time.
+  func stamped(cluster: String?) -> JSONLine {
+    var line = self
+    line.pairs += [("cluster", .optional(cluster)), ("time", .string(ThisMachine.moment().text))]
+    return line
+  }
+
   var value: Value { .object(pairs) }
 
   var text: String { value.line }

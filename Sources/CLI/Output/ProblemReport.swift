@@ -14,12 +14,31 @@ struct ProblemReport {
   }
 
   func report(_ diagnostics: Diagnostics) {
-    let failures = diagnostics.failures
+    let failures = console.format == .json ? diagnostics.failures : Self.merged(diagnostics.failures)
     report(diagnostics.findings, now: failures.isEmpty ? diagnostics.now : "")
     for (index, failure) in failures.enumerated() {
       // Once, with the last: it is the same for all. Programs find it with each.
       let isLast = index == failures.count - 1 || console.format == .json
       report(failure, now: isLast ? diagnostics.now : "", place: diagnostics.positions[failure]?.description)
+    }
+  }
+
+  /// Failures with one cause as one, such as a key that no host accepts.
+  private static func merged(_ failures: [RunFailure]) -> [RunFailure] {
+    var groups: [[RunFailure]] = []
+    for failure in failures {
+      let same = groups.firstIndex {
+        ($0[0].code, $0[0].cause, $0[0].fix) == (failure.code, failure.cause, failure.fix)
+      }
+      if let same, !failure.why.isEmpty { groups[same].append(failure) } else { groups.append([failure]) }
+    }
+    return groups.map { group in
+      var first = group[0]
+      let hosts = group.dropFirst().compactMap(\.host).filter { $0 != first.host }
+      if group.count > 1 {
+        first.what += hosts.count == group.count - 1 ? "; the same on \(list(hosts))" : ", and \(group.count - 1) more"
+      }
+      return first
     }
   }
 
@@ -99,6 +118,11 @@ struct ProblemReport {
       console.complaint("  \(label): \(lines.joined(separator: "\n       "))", hanging: label == "fix" ? nil : 7)
     }
   }
+}
+
+extension RunFailure {
+  /// Why it failed, without the host's name.
+  fileprivate var cause: String { host.map { why.replacing($0, with: "") } ?? why }
 }
 
 extension Finding {

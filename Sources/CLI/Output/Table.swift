@@ -5,15 +5,20 @@ struct Table {
   var optional: Int?
 
   func show(_ console: Console, indent: String = "  ") {
+    for (text, hanging) in lines(within: console.width, indent: indent) { console.result(text, hanging: hanging) }
+  }
+
+  /// Its lines, each with the column at which its last cell begins.
+  func lines(within limit: Int?, indent: String) -> [(text: String, hanging: Int)] {
     var (rows, widths) = (rows, Self.widths(of: rows))
-    if let optional, let limit = console.width, indent.count + widths.reduce(0, +) + 2 * (widths.count - 1) > limit {
+    if let optional, let limit, indent.count + widths.reduce(0, +) + 2 * (widths.count - 1) > limit {
       for index in rows.indices { rows[index].remove(at: optional) }
       widths.remove(at: optional)
     }
-    for row in rows {
+    return rows.map { row in
       let cells = zip(row.dropLast(), widths).map { $0.padded(to: $1) + "  " }.joined()
       let line = String((indent + cells + (row.last ?? "")).reversed().drop { $0 == " " }.reversed())
-      console.result(line, hanging: indent.count + cells.width)
+      return (line, indent.count + cells.width)
     }
   }
 

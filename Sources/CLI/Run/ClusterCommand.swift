@@ -19,9 +19,22 @@ extension ClusterCommand {
 protocol ChangingCommand: ClusterCommand {
   var connection: ConnectionOptions { get }
   var execution: ExecutionOptions { get }
+  /// The pipeline whose commands run around its stages; nil: none.
+  var pipeline: String? { get }
+}
+
+/// One that takes `--pipeline`.
+protocol HookedCommand: ChangingCommand {
+  var hooks: PipelineOption { get }
+}
+
+extension HookedCommand {
+  var pipeline: String? { hooks.pipeline }
 }
 
 extension ChangingCommand {
+  var pipeline: String? { nil }
+
   /// Begins the output, and reads the configuration.
   ///
   /// - Parameter journaled: The command's name in its journal, if it is another one.
@@ -29,6 +42,7 @@ extension ChangingCommand {
     let console = outputOptions.begin(name)
     var cluster = try configuration.load(console)
     installing?.apply(to: &cluster)
+    cluster.pipeline = pipeline
     return Invocation(
       cluster, console, connection, journaled: execution.onlyPlans ? nil : journaled ?? name,
       showsDifferences: execution.diff)

@@ -22,7 +22,7 @@ extension FleetLookCommand {
   ) async throws {
     let console = outputOptions.begin("fleet \(view.command)")
     let (fleet, secrets) = (clusters.load(), await FleetSecrets(connection))
-    let (timeout, isVerbose) = (connection.connectTimeout, connection.verbose)
+    let (timeout, isVerbose) = (connection.connectTimeout?.seconds, connection.verbose)
     let rows = await Interruption.cancelling(Signals.listen) {
       var done = 0
       console.transient("Looking at \(FleetText<Report>.count(fleet.entries.count))")
@@ -38,6 +38,17 @@ extension FleetLookCommand {
         console.transient("Looked at \(done) of \(FleetText<Report>.count(fleet.entries.count))")
       }
     }
+    try finish(rows, of: fleet.entries.count, view, console, options: options, textfile: textfile)
+  }
+
+  /// Prints the rows, and writes their metrics.
+  ///
+  /// - Parameter count: How many clusters there are. Those without a row were not reached after a failure.
+  /// - Throws: The worst exit status, unless all is well.
+  func finish<Report>(
+    _ rows: [Fleet.Row<Report>], of count: Int, _ view: FleetView<Report>, _ console: Console,
+    options: KeyValuePairs<String, String?> = [:], textfile: String?
+  ) throws {
     let finished = rows.filter { $0.verdict != .incomplete(.interrupted) }
     let text = FleetText(
       view: view, rows: finished, console: console, pluginFolders: clusters.pluginDir,
@@ -46,7 +57,7 @@ extension FleetLookCommand {
     var status = rows.first.flatMap { ExitStatus($0.verdict) }
     if case .failure(let problem)? = rows.first?.result, problem.cause == .interrupted {
       let now =
-        "\(rows.count - finished.count) of \(FleetText<Report>.count(rows.count)) not looked at"
+        "\(count - finished.count) of \(FleetText<Report>.count(count)) not looked at"
         + (textfile.map { "; \($0) is unchanged" } ?? "")
       ProblemReport(console: console).report(Diagnostics(failures: problem.diagnostics.flatMap(\.failures), now: now))
       throw console.end(ExitStatus.interrupted.code)
@@ -54,6 +65,13 @@ extension FleetLookCommand {
     do { if let textfile { try PrometheusText.write(text.metrics, to: textfile) } } catch {
       ProblemReport(console: console).report(error, now: ClusterProblem.nothingChanged)
       status = .failed
+    }
+    if rows.count < count {
+      let left = FleetText<Report>.count(count - rows.count)
+      ProblemReport(console: console).report(
+        Finding(
+          .warning, code: "fleet.stopped", what: "\(left) had no turn", why: "changes stop at the first failure",
+          fix: "fix that cluster, or add --keep-going"))
     }
     text.summarize(status)
     if let status { throw status.code }

@@ -13,14 +13,16 @@ struct Invocation {
   ///   - connection: How hosts are reached; nil: the command reaches none.
   ///   - journaled: The command's name in its journal; nil: it changes nothing, and keeps none.
   ///   - showsDifferences: Whether plans show what changes inside files.
+  ///   - skipsIdleRuns: Whether a run without events leaves no journal.
   init(
     _ cluster: ManagedCluster, _ console: Console, _ connection: ConnectionOptions? = nil, journaled: String? = nil,
-    showsDifferences: Bool = false
+    showsDifferences: Bool = false, skipsIdleRuns: Bool = false
   ) {
     (self.cluster, self.console) = (cluster, console)
-    journal = journaled.flatMap { Journal(cluster: cluster.spec.name, command: $0) }
+    journal = journaled.flatMap { Journal(cluster: cluster.spec.name, command: $0, skipsIdleRuns: skipsIdleRuns) }
     reporter = EventReporter(
-      console: console, journal: journal, isVerbose: connection?.verbose == true, showsDifferences: showsDifferences,
+      console: console, journal: journal, cluster: cluster.spec.name, isVerbose: connection?.verbose == true,
+      showsDifferences: showsDifferences,
       nodes: Set(cluster.spec.controlPlane.map(\.name)))
     self.cluster.secrets = connection?.secrets ?? ConnectionOptions.none
     self.cluster.connectTimeout = connection?.connectTimeout?.seconds
@@ -51,7 +53,7 @@ struct Invocation {
       return value
     } catch let code as ExitCode { status = code } catch {
       reporter.finish()
-      status = ProblemReport(console: console).report(cluster.problem(error, now: now))
+      status = report(cluster.problem(error, now: now))
     }
     journal?.end(status.rawValue)
     throw summarizes ? console.end(status) : status
@@ -82,7 +84,7 @@ struct Invocation {
         finish(change, next: again ?? (options.dryRun ? "the same command without --dry-run" : next))
       } catch let problem as ClusterProblem {
         reporter.finish()
-        let status = ProblemReport(console: console).report(problem)
+        let status = report(problem)
         // Programs get the summary only if the cluster is in order, as when just the file could not be written.
         if let change = problem.change, console.format == .text || change.plan.isEmpty || problem.isOfFileOnly {
           finish(change, next: next)
@@ -90,6 +92,22 @@ struct Invocation {
         throw status
       }
     }
+  }
+
+  /// Ends a call that was made without ``call(summarizes:now:_:)``, and whose findings are printed elsewhere.
+  func end(_ status: ExitStatus?, _ findings: [Finding]) {
+    reporter.finish()
+    journal?.record(errorsIn: findings)
+    journal?.end(status?.rawValue ?? 0)
+  }
+
+  /// Prints a problem, and keeps its errors in the journal.
+  ///
+  /// - Returns: The status to end with.
+  @discardableResult
+  func report(_ problem: ClusterProblem) -> ExitCode {
+    if problem.cause != .usage { journal?.record(errorsIn: problem.findings) }
+    return ProblemReport(console: console).report(problem)
   }
 
   /// Prints findings and failures of a report, each with its place in the configuration.

@@ -27,7 +27,7 @@ struct IssuerQuestion {
       await running.close()
       return Finding(
         .error, code: "plugin.failed", position: loaded.positions.place(ofSetting: error.setting, of: .certIssuer),
-        what: "the issuer \(plugin.name) does not name the CA that it signs with", why: error.why, fix: error.fix)
+        what: "the issuer \(plugin.name) is not ready to sign", why: error.why, fix: error.fix)
     }
   }
 

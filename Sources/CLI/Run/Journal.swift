@@ -9,12 +9,16 @@ internal import Synchronization
 final class Journal: Sendable {
   private let path: String
   private let head: JSONLine
+  private let skipsIdleRuns: Bool
+  private let firstError = Mutex<String?>(nil)
   private let descriptor = Mutex<Int32?>(nil)
 
   /// The folder of all journals.
   static var folder: String? { ThisMachine.stateFolder.map { $0 + "/quorate/runs" } }
 
-  init?(cluster: String, command: String) {
+  /// - Parameter skipsIdleRuns: Whether a run without events leaves no file, as most runs of a timer should.
+  init?(cluster: String, command: String, skipsIdleRuns: Bool = false) {
+    self.skipsIdleRuns = skipsIdleRuns
     guard let folder = Self.folder else { return nil }
     let startedAt = ThisMachine.moment().text
     path = "\(folder)/\(startedAt.filter { $0 != ":" && $0 != "-" })-\(getpid())-\(cluster).jsonl"
@@ -39,9 +43,17 @@ final class Journal: Sendable {
     }
   }
 
+  /// Adds the errors among findings.
+  func record(errorsIn findings: [Finding]) {
+    for error in findings where error.severity == .error {
+      firstError.withLock { $0 = $0 ?? error.code }
+      record(error.json)
+    }
+  }
+
   /// Adds the exit status, unless the command was only mistyped.
   func end(_ status: Int32) {
-    guard status != ExitStatus.usage.rawValue || descriptor.withLock({ $0 != nil }) else { return }
-    record(JSONLine("exit", [("status", .integer(Int(status)))]))
+    guard status != ExitStatus.usage.rawValue && !skipsIdleRuns || descriptor.withLock({ $0 != nil }) else { return }
+    record(JSONLine("exit", [("status", .integer(Int(status))), ("code", .optional(firstError.withLock(\.self)))]))
   }
 }

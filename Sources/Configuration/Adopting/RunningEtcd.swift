@@ -1,4 +1,4 @@
-internal import QuoratePlan
+package import QuoratePlan
 
 /// The etcd that a host runs, whatever started it: its flags, and what runs it.
 public struct RunningEtcd: Sendable, Hashable {
@@ -14,6 +14,8 @@ public struct RunningEtcd: Sendable, Hashable {
   public var unit: String?
   /// Whether it is a static pod's.
   public var isStaticPod = false
+  /// Its process id.
+  package var process = ""
   /// The path of its configuration file; nil: it has none.
   var file: String?
   /// Whether ``flags`` are known. They are not if it has a configuration file that cannot be read.
@@ -21,7 +23,7 @@ public struct RunningEtcd: Sendable, Hashable {
   /// What the names in its URLs resolve to on its host.
   var addresses: [String: [IPAddress]] = [:]
 
-  static let id = "adopt.etcd"
+  package static let id = "adopt.etcd"
 
   /// Prints of each process called etcd its number, its arguments, its variables, its configuration file, and the unit and
   /// pod of its cgroup, a line each. Then the addresses of the names in members' URLs.
@@ -36,10 +38,10 @@ public struct RunningEtcd: Sendable, Hashable {
     + #"sed 's|^https://||; s|:$||' | grep '[A-Za-z]' | sort -u | head -n 20); do "#
     + #"timeout 5 getent ahosts "$n" | sed -n "s/^\([^ ]*\) *STREAM.*/name $n \1/p" & done; wait"#
 
-  static let probe = Probe.command(id: id, HostCommand(["sh", "-c", text], timeoutSeconds: 20))
+  package static let probe = Probe.command(id: id, HostCommand(["sh", "-c", text], timeoutSeconds: 20))
 
   /// Reads what the probe printed: each etcd that runs.
-  static func all(in output: String) -> [RunningEtcd] {
+  package static func all(in output: String) -> [RunningEtcd] {
     var found: [RunningEtcd] = []
     var arguments: [String] = []
     var variables: [String: String] = [:]
@@ -60,6 +62,7 @@ public struct RunningEtcd: Sendable, Hashable {
       case "process":
         finish()
         found.append(RunningEtcd())
+        found[found.count - 1].process = value
       case "arg" where !found.isEmpty: arguments.append(value)
       case "env" where !found.isEmpty:
         guard let mark = value.firstIndex(of: "="), value.index(after: mark) < value.endIndex else { continue }
@@ -92,7 +95,7 @@ public struct RunningEtcd: Sendable, Hashable {
 
 extension RunningEtcd {
   /// The first address in a flag with URLs that others can use, or else the first one.
-  func endpoint(_ flag: String) -> NetworkEndpoint? {
+  package func endpoint(_ flag: String) -> NetworkEndpoint? {
     let all = (flags[flag] ?? "").split(separator: ",").compactMap { NetworkEndpoint(url: String($0)) }
     return all.first { !$0.address.isLoopback && !$0.address.isUnspecified } ?? all.first
   }
@@ -101,7 +104,7 @@ extension RunningEtcd {
   /// else what the name resolves to. Loopback does not count, since many hosts have their own name there.
   ///
   /// - Parameter listener: The flag that says where it listens.
-  func address(of url: EtcdURL, listener: String) -> IPAddress? {
+  package func address(of url: EtcdURL, listener: String) -> IPAddress? {
     if let address = url.address { return address }
     let resolved = (addresses[url.host] ?? []).filter { !$0.isLoopback }
     let listening = EtcdURL.all(in: flags[listener]).compactMap(\.address).filter {
@@ -111,7 +114,7 @@ extension RunningEtcd {
   }
 
   /// Where its clients reach it; nil: unknown.
-  var clientEndpoint: NetworkEndpoint? {
+  package var clientEndpoint: NetworkEndpoint? {
     let named = EtcdURL.all(in: flags["advertise-client-urls"]).first { $0.isSecure && $0.address == nil }
     let resolved = named.flatMap { url in
       address(of: url, listener: "listen-client-urls").map { NetworkEndpoint(address: $0, port: url.port) }
@@ -121,7 +124,7 @@ extension RunningEtcd {
   }
 
   /// The path in a flag that names a file, simplified; nil if it is not absolute.
-  func path(_ flag: String) -> String? {
+  package func path(_ flag: String) -> String? {
     guard let path = flags[flag], path.hasPrefix("/"), !path.contains("//"), !path.contains("/../") else { return nil }
     return path
   }

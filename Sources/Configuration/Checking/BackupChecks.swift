@@ -9,10 +9,10 @@ extension SpecAssembly {
     return limits.isSet ? limits : nil
   }
 
-  private mutating func age(_ key: String, in backups: SettingsValue) -> Int64? {
+  mutating func age(_ key: String, in backups: SettingsValue, at parent: String = "spec.backups") -> Int64? {
     guard let seconds = backups[key].integer.map({ Int64($0) }) else { return nil }
     guard seconds <= 0 else { return seconds }
-    let path = "spec.backups.\(key)"
+    let path = "\(parent).\(key)"
     findings.error(
       "backup-age", at: place(path), "`\(path)` is `\(GoDuration.text(seconds: seconds))`, which must be more than 0",
       why: "every backup would be too old", fix: "write a length of time: `7h`")

@@ -22,20 +22,38 @@ extension SpecAssembly {
         why: "`quorate run \(goal.rawValue)` is the built-in one", fix: "choose another name")
     }
     let inner = content.list == nil ? "\(path).parts" : path
-    // If `parts` is missing or is not a list, decoding has reported it.
-    guard let parts = content.list ?? content["parts"].list else { return nil }
+    let goal = content["goal"].string.flatMap(Goal.init) ?? .bootstrap
+    let closing = closingCommands(of: content, at: path)
+    var pipeline = Pipeline(name: name, goal: goal, parts: Pipeline.builtIn(goal).parts)
+    pipeline.closing = closing == ClosingCommands() ? nil : closing
+    guard let parts = content.list ?? content["parts"].list else {
+      // Decoding has reported what is not a list.
+      if content.object != nil, positions[inner] == nil, pipeline.closing == nil {
+        findings.error("missing-key", at: place(path), "`\(inner)` is missing", fix: "name its stages and commands")
+      }
+      return pipeline
+    }
     guard !parts.isEmpty else {
       findings.error(
         "pipelines.empty", at: place(path), "`\(path)` has no parts", fix: "name its stages, or remove the pipeline")
       return nil
     }
-    let goal = content["goal"].string.flatMap(Goal.init) ?? .bootstrap
     var reading = PipelineReading(goal: goal, hosts: hosts)
-    var result: [Pipeline.Part] = []
-    for (index, part) in parts.enumerated() {
-      if let read = self.part(part, at: "\(inner)[\(index)]", &reading) { result.append(read) }
+    pipeline.parts = parts.enumerated().compactMap { part($1, at: "\(inner)[\($0)]", &reading) }
+    return pipeline
+  }
+
+  /// `onFailure` and `always` of a mapping.
+  mutating func closingCommands(of content: SettingsValue, at path: String) -> ClosingCommands {
+    var reading = PipelineReading(goal: .bootstrap, hosts: [])
+    let lists = ["onFailure", "always"].map { key in
+      commands(content[key], at: "\(path).\(key)", &reading).map { command in
+        var command = command
+        command.place = .here
+        return command
+      }
     }
-    return Pipeline(name: name, goal: goal, parts: result)
+    return ClosingCommands(onFailure: lists[0], always: lists[1])
   }
 
   /// What is known while a pipeline is read.
@@ -117,6 +135,12 @@ extension SpecAssembly {
       list.enumerated().compactMap { index, host in
         host.string.flatMap { isHost($0, at: "\(path).hosts[\(index)]", reading.hosts) ? $0 : nil }
       }
+    }
+    if stage.hosts != nil, Goal.withHooks.contains(reading.goal) {
+      findings.error(
+        "pipelines.part", at: place("\(path).hosts"),
+        "`\(path).hosts` does not go with the goal `\(reading.goal.rawValue)`",
+        why: "its pipelines only add commands", fix: "remove it; `on` says where a command runs")
     }
     stage.issuer = override(content["issuer"], at: "\(path).issuer")
     stage.transport = override(content["transport"], at: "\(path).transport")

@@ -14,6 +14,7 @@ struct SpecAssembly {
   var findings = FindingCollector()
   /// The pipelines, as far as they are right.
   private(set) var pipelines: [Pipeline] = []
+  private(set) var upkeep: UpkeepPolicy?
 
   init(
     value: SettingsValue, positions: ConfigurationPositions, schema: ConfigurationSchema, baseFolder: String,
@@ -46,6 +47,7 @@ struct SpecAssembly {
     let certificates = certificates(of: spec["issuer"])
     let authority = authority(of: spec, leafValidity: certificates.validitySeconds)
     let backupLimits = backupLimits(of: spec["backups"])
+    upkeep = upkeep(of: spec["upkeep"])
     let installation = installation(of: spec["install"])
     guard let name = value["metadata"]["name"].string, let transport = plugins[.transport],
       let issuer = plugins[.certIssuer], let serviceManager = plugins[.serviceManager],
@@ -57,7 +59,7 @@ struct SpecAssembly {
       finding.position = place("spec.kubernetesVersion")
       findings.add(finding)
     }
-    let members = hosts.compactMap(\.spec)
+    let members = hosts.compactMap(\.spec).map { spec["etcd"]["metrics"].string == "network" ? $0.servingMetrics : $0 }
     guard members.count == hosts.count, !members.isEmpty else { return nil }
     var cluster = ClusterSpec(
       name: name, kubernetesVersion: version, etcdVersion: etcdVersion,
@@ -66,6 +68,7 @@ struct SpecAssembly {
       apiserverClient: spec["apiserverClient"].string.flatMap(ClusterSpec.ApiserverClient.init) ?? .every,
       certificates: certificates, extraArguments: arguments, transport: transport, issuer: issuer,
       serviceManager: serviceManager, manifestWriter: manifestWriter)
+    cluster.wrappedServiceManager = schema.plugins(of: .serviceManager).first { $0.id == serviceManager.plugin }?.wraps
     cluster.adopted = adopted(spec["adopted"])
     cluster.controlPlane = controlPlane(of: spec, besides: members)
     // A folder that is not named is the one that is taken without a store.
@@ -164,5 +167,16 @@ struct SpecAssembly {
       return PathCheck.normalized(homeFolder + String(path.dropFirst()))
     }
     return PathCheck.normalized(path.hasPrefix("/") ? path : baseFolder + "/" + path)
+  }
+}
+
+extension HostSpec {
+  /// The host with a metrics listener on its own address too.
+  fileprivate var servingMetrics: HostSpec {
+    let outside = NetworkEndpoint(address: address, port: ports.metrics)
+    let urls = (outside == metricsEndpoint ? [outside] : [metricsEndpoint, outside]).map { $0.url(scheme: "http") }
+    var host = self
+    host.extraArguments.append(EtcdArgument(name: "listen-metrics-urls", value: urls.joined(separator: ",")))
+    return host
   }
 }

@@ -36,6 +36,10 @@ public struct ClusterSpec: Sendable, Codable, Hashable {
   public var issuer: PluginChoice
   /// The service manager.
   public var serviceManager: PluginChoice
+  /// The bundled service manager that it wraps; nil: none.
+  package var wrappedServiceManager: String?
+  /// What runs the members, as their records name it. Adding or removing a wrapper does not change that.
+  package var memberRunner: String { wrappedServiceManager ?? serviceManager.plugin }
   /// The manifest writer.
   public var manifestWriter: PluginChoice
   /// The store for snapshots; nil: the cluster's own folder on the operator's machine.

@@ -48,6 +48,7 @@ package enum FindingCode: String, Sendable, CaseIterable {
   case memberUnsupervised = "member.unsupervised"
   case caForeign = "ca.foreign"
   case caRotation = "ca.rotation"
+  case caKeyAstray = "ca.key-astray"
   case caExpired = "ca.expired"
   case caUnreadable = "ca.unreadable"
   case rotationMisplaced = "rotation.misplaced"
@@ -135,6 +136,7 @@ package enum FindingCode: String, Sendable, CaseIterable {
     case .memberUnsupervised: .member(.other)
     case .caForeign: .authority(.foreign)
     case .caRotation: .authority(.rotating)
+    case .caKeyAstray: .authority(.keyAstray)
     case .caExpired: .authority(.expired)
     case .caUnreadable: .authority(.unreadable)
     case .rotationMisplaced: .misplacedAuthority

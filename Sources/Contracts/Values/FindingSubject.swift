@@ -144,6 +144,8 @@ extension Finding {
       case foreign
       /// It is being replaced.
       case rotating
+      /// Its key is on a host where it does not belong.
+      case keyAstray
       case expired
       case unreadable
       case other

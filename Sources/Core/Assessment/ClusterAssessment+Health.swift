@@ -37,7 +37,9 @@ extension ClusterAssessment {
     trouble = await self.trouble(on: unexplained, diagnoses, withReasons: true)
     causes.merge(await causesInProcesses(on: unexplained, look.observation, trouble)) { first, _ in first }
     for (index, member) in look.observation.members.enumerated() {
-      if sessions[member.host] == nil { trouble[member.host, default: MemberTrouble()].isUnasked = true }
+      if sessions[member.host] == nil || survey.observed[member.host] == nil {
+        trouble[member.host, default: MemberTrouble()].isUnasked = true
+      }
       if let error = unasked[member.host], failing.contains(member.host) {
         trouble[member.host, default: MemberTrouble()].lookFailure = error.why
       }

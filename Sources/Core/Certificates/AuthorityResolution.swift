@@ -112,7 +112,7 @@ struct AuthorityResolution: Sendable {
       let isLeaving = !spec.hosts.contains(host)
       findings.append(
         Finding(
-          .warning, code: "ca.key-astray", host: host.name,
+          .warning, code: .caKeyAstray, host: host.name,
           what: isLeaving
             ? "the CA's key stays on \(host.name), which leaves the cluster"
             : "the CA's key is on \(host.name) as well",

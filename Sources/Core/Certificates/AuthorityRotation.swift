@@ -8,6 +8,8 @@ struct AuthorityRotation: Sendable {
     var fingerprint: String
     var name: String
     var notAfter: Instant
+    /// The identifiers of its key, and of the key that signed it.
+    var keyID: String?, issuerKeyID: String?
   }
 
   /// The CA that is to go; nil: none is left.
@@ -51,7 +53,7 @@ struct AuthorityRotation: Sendable {
           Authority(
             certificate: Array(PEMBlock.text(der).utf8), fingerprint: $0.fingerprint,
             name: $0.commonName ?? $0.issuer,
-            notAfter: $0.notAfter)
+            notAfter: $0.notAfter, keyID: $0.subjectKeyIdentifier, issuerKeyID: $0.authorityKeyIdentifier)
         }
       }
     }
@@ -81,10 +83,6 @@ struct AuthorityRotation: Sendable {
       } else {
         oldKey = hasKey ? .host(first.name, path: first.layout.authorityKey) : nil
       }
-      // Two in one file, and nothing next to it: the new one comes after the old one.
-      if new == nil, known.count == 2, let pair = trusted.values.first(where: { $0.count == 2 }) {
-        new = known.first { $0.fingerprint == pair[1] }
-      }
       let holder = (spec.hosts + leaving).first { host in
         host != first && observed[host.name]?.answers.file(host.layout.nextAuthorityKey).kind == .regular
       }
@@ -96,6 +94,14 @@ struct AuthorityRotation: Sendable {
       named = read(brought)
       new = named.first
       newKey = spec.authority.keyAt == .issuer ? .issuer : spec.authority.keyFile.map { .operatorFile($0) }
+    }
+    // Two in one file, and nothing else says which is new: it comes after the old one. An issuer's CA may be a chain.
+    let isLeftToFile =
+      spec.authority.keyAt == .firstHost ? seen != nil : brought == nil && spec.authority.keyAt == .issuer
+    if new == nil, isLeftToFile, known.count == 2, let pair = trusted.values.first(where: { $0.count == 2 }),
+      spec.authority.keyAt == .firstHost || known[0].issuerKeyID == nil || known[0].issuerKeyID != known[1].keyID
+    {
+      new = known.first { $0.fingerprint == pair[1] }
     }
     let staying = Set((named + [new].compactMap(\.self)).map(\.fingerprint))
     let others = known.filter { !staying.contains($0.fingerprint) }
@@ -152,7 +158,7 @@ extension Finding {
         : "certificates stay as they are until it is",
       fix: keyAt == .firstHost
         ? "finish it with quorate certs rotate-ca, or undo it with quorate certs rotate-ca --undo"
-        : "finish it with quorate certs rotate-ca; to undo it, name the old CA's files under `ca` first")
+        : "finish it with quorate certs rotate-ca; to undo it, set `issuer` and `ca` back first")
   }
 }
 

@@ -124,7 +124,7 @@ extension PlanExecution {
     var record =
       plan.writtenRecord(of: host)
       ?? MemberRecord(
-        cluster: plan.spec.name, member: host, token: plan.token, serviceManager: plan.spec.serviceManager.plugin)
+        cluster: plan.spec.name, member: host, token: plan.token, serviceManager: plan.spec.memberRunner)
     (record.clusterID, record.memberID) = (facts.clusterID?.description, member.id.description)
     slots.set(Slot.record(of: host), record.json)
     return slots

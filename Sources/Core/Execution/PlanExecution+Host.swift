@@ -21,7 +21,12 @@ extension PlanExecution {
     let callsEtcd = host.steps.contains { if case .etcd = $0 { true } else { false } }
     var isUntouched = true
     var isAfterCommand = false
-    for segment in host.segments {
+    for (index, segment) in host.segments.enumerated() {
+      // A new host can record it only once its own steps are done.
+      if index == 0 || segment.isCommand, let failure = await record(host.owes, asOwed: true, on: host.host, stage) {
+        settings.report(.hostFailed(stage, host: host.host, why: failure.why))
+        return .failure(failure)
+      }
       if isAfterCommand, segment.mayStopMember {
         isAfterCommand = false
         if var failure = await closedSince(host, in: stage) {
@@ -50,6 +55,7 @@ extension PlanExecution {
         return .failure(failure)
       }
     }
+    if let failure = await record(host.owes, asOwed: false, on: host.host, stage) { return .failure(failure) }
     settings.report(
       .hostFinished(stage, host: host.host, steps: host.steps.count, seconds: settings.wallClock() - start))
     return .success(own)
@@ -140,7 +146,10 @@ extension PlanExecution {
       } catch let error as HostProgramError {
         let step = error.index < program.stepOfOperation.count ? program.stepOfOperation[error.index] : nil
         var failure = RunFailure(error, doing: "work on", host: session.host, stage: stage)
-        if let step { failure.what = "cannot \(steps[step].summary) on \(host)" }
+        if let step {
+          failure.what = "cannot \(steps[step].summary) on \(host)"
+          if case .run(let command) = steps[step] { failure.what = "`\(command.summary)` failed on \(host)" }
+        }
         if failure.subject == .host(.unexpected) { failure.code = FindingCode.hostChanged.rawValue }
         failure.fix = Self.fix(error)
         if error.waitFailure != nil {

@@ -26,11 +26,11 @@ extension PlanExecution {
       if let header = member?.memberList?.header {
         var record = MemberRecord(
           cluster: plan.spec.name, member: host, token: plan.token, clusterID: "\(header.clusterID)",
-          memberID: "\(header.memberID)", serviceManager: plan.spec.serviceManager.plugin,
+          memberID: "\(header.memberID)", serviceManager: plan.spec.memberRunner,
           validitySeconds: plan.spec.certificates.validitySeconds)
         let written = plan.writtenRecord(of: host)
         (record.madeFolders, record.formerClusters) = (written?.madeFolders, written?.formerClusters)
-        record.dataMount = written?.dataMount
+        (record.dataMount, record.serviceFiles) = (written?.dataMount, written?.serviceFiles)
         var slots = SlotValues()
         slots.set(Slot.record(of: host), record.json)
         return (slots, observation)

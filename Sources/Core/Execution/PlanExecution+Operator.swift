@@ -8,7 +8,9 @@ extension PlanExecution {
   ) async -> Result<HostResult, RunFailure> {
     let result: OperatorCommandResult
     if let run = settings.operatorCommands {
-      result = await run(command, settings.baseFolder)
+      let start = { @Sendable [folder = settings.baseFolder] in await run(command, folder) }
+      // A request to stop reaches the command that runs. One that begins later is part of finishing the host's turn.
+      result = if stop.isRequested { await start() } else { await stop.interrupting(start) }
     } else {
       result = OperatorCommandResult(.notStarted("this program runs no commands on its own machine"))
     }
@@ -39,13 +41,11 @@ extension PlanExecution {
   private func failure(
     _ fault: (what: String, why: String), _ result: OperatorCommandResult, at host: String, _ stage: Stage.ID
   ) -> RunFailure {
-    let words = HostWords.printable(
-      String(decoding: result.errorOutput.isEmpty ? result.output : result.errorOutput, as: UTF8.self))
-    return RunFailure(
+    RunFailure(
       host: host == PipelineCommand.operatorName ? nil : host, stage: stage,
       code: result.ending == .cancelled ? FindingCode.transportCancelled.rawValue : "operator.command",
       what: fault.what,
-      why: words.isEmpty ? fault.why : "\(fault.why): \(words)",
+      why: fault.why + result.lastWords,
       fix: "fix the cause, then run the same command again to continue")
   }
 }
@@ -54,8 +54,14 @@ extension OperatorCommandResult {
   /// How much of each output is kept, in bytes: its end.
   package static let outputLimit = 64 << 10
 
+  /// The end of what it wrote, after a colon; empty if it wrote nothing.
+  package var lastWords: String {
+    let words = HostWords.printable(String(decoding: errorOutput.isEmpty ? output : errorOutput, as: UTF8.self))
+    return words.isEmpty ? "" : ": \(words)"
+  }
+
   /// What went wrong, and how it ended; nil on success.
-  fileprivate func fault(of command: OperatorCommand) -> (what: String, why: String)? {
+  package func fault(of command: OperatorCommand) -> (what: String, why: String)? {
     let why: String
     switch ending {
     case .ended(.exited(0)): return nil

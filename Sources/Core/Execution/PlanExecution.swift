@@ -146,6 +146,10 @@ struct PlanExecution: Sendable {
         return result
       }
     }
+    if let failure = await record(stage.owes.map { [$0] }, asOwed: true, on: nil, stage.id) {
+      (result.failures, result.untouched) = ([failure], stage.hosts.map(\.host))
+      return result
+    }
     switch stage.rollout {
     case .together:
       if stage.rules.contains(.togetherOnlyWhileDown), let failure = await servingAgain(stage) {
@@ -155,6 +159,11 @@ struct PlanExecution: Sendable {
       }
       await together(stage, &result)
     case .oneAtATime(let gate): await oneAtATime(stage, gate, &result)
+    }
+    if result.failures.isEmpty, !result.isStopped,
+      let failure = await record(stage.settles.map { [$0] }, asOwed: false, on: nil, stage.id)
+    {
+      result.failures = [failure]
     }
     result.seconds = settings.wallClock() - start
     return result

@@ -36,6 +36,8 @@ public struct ClusterHealth: Sendable, Codable, Hashable {
   }
 
   private var unasked: Unasked?
+  /// True if the members that were not asked could be a quorum, and no other one says that there is none.
+  package private(set) var isQuorumUnknown: Bool?
 
   /// How many voters may or may not serve, because they were not asked. ``margin`` does not count them.
   package var unknownVoters: Int { unasked?.count ?? 0 }
@@ -68,6 +70,11 @@ public struct ClusterHealth: Sendable, Codable, Hashable {
       // A member that reports healthy has just read by a quorum.
       let isProven = facts.voters.contains { facts.serves($0) } && healthyVoters + unknown >= quorum
       unasked = Unasked(count: unknown, haveQuorum: isProven)
+    }
+    let asked = observation.members.filter { trouble[$0.host]?.isUnasked != true }
+    let isSilent = asked.allSatisfy { if case .unreachable = $0.health { true } else { false } }
+    if isSilent, observation.members.count - asked.count >= ClusterFacts.quorum(of: observation.members.count) {
+      isQuorumUnknown = true
     }
     findings =
       (aboutCluster(facts, leaders, trouble) + aboutMembers(facts, trouble) + aboutConfiguration(facts)).sorted {
@@ -116,6 +123,14 @@ public struct ClusterHealth: Sendable, Codable, Hashable {
     if let denied = facts.observation.denialFinding {
       findings.append(denied)
       if denied.severity == .error { return findings }
+    }
+    if isQuorumUnknown == true {
+      findings.append(
+        Finding(
+          .error, code: .etcdMembersUnknown, what: "it is unknown whether the cluster has a quorum",
+          why: "too few hosts could be asked. The members may well be serving",
+          fix: "fix the errors about the hosts first, then run quorate health again"))
+      return findings
     }
     if facts.list == nil {
       findings.append(
@@ -173,7 +188,7 @@ public struct ClusterHealth: Sendable, Codable, Hashable {
 
   private func aboutMembers(_ facts: ClusterFacts, _ trouble: [String: MemberTrouble]) -> [Finding] {
     var findings: [Finding] = []
-    for member in facts.observation.members {
+    for member in facts.observation.members where isQuorumUnknown == nil || trouble[member.host]?.isUnasked != true {
       if let cause = trouble[member.host]?.cause {
         findings.append(cause)
         continue

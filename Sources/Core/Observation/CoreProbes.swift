@@ -45,8 +45,9 @@ enum CoreProbes {
       .file(path: layout.restoreScript, limit: 0),
       .folder(path: layout.dataFolder),
       .file(path: layout.pauseRecord, limit: 256), .file(path: layout.removalRecord, limit: Probe.fileLimit),
-      .file(path: layout.rollRecord, limit: 256), .file(path: layout.rollRecord + ".log", limit: 0),
+      .file(path: layout.rollRecord, limit: 256), .file(path: layout.owedCommands, limit: Probe.fileLimit),
     ]
+    probes += layout.notes.map { .file(path: $0, limit: 0) }
     // Below a root other than `/`, a host's member runs as the user who made the folders.
     if host.root == nil { probes += layout.dataFolder.foldersAbove.map { .file(path: $0, limit: 0) } }
     if let adopted = host.adopted {

@@ -7,7 +7,7 @@ public struct MemberTrouble: Sendable, Codable, Hashable {
   /// The cause, if the host itself shows it: a pause, a missing mount, a closed port, a stalled disk, lag.
   var cause: Finding?
   /// True if the host could not be reached: the member may well serve.
-  var isUnasked: Bool?
+  package var isUnasked: Bool?
   /// True if the member's data is gone.
   var isDataLost: Bool?
   /// True if the service manager says that the member is stopped, as opposed to failing.

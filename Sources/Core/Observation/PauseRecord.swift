@@ -1,6 +1,6 @@
 extension HostLayout {
   /// The file that says since when the member is paused. It exists from `member pause` until the member is started.
-  var pauseRecord: String { quorateFolder + "/paused" }
+  package var pauseRecord: String { quorateFolder + "/paused" }
 }
 
 extension ObservedHost {

@@ -169,9 +169,9 @@ struct Preflight {
   /// started there yet, it is only worth knowing: the finding is a warning.
   static func otherServiceManager(_ spec: ClusterSpec, _ host: HostSpec, _ seen: ObservedHost) -> Finding? {
     let wanted = spec.serviceManager.plugin
-    guard let record = seen.record(host.layout), let manager = record.serviceManager, manager != wanted else {
-      return nil
-    }
+    guard let record = seen.record(host.layout), let manager = record.serviceManager, manager != wanted,
+      manager != spec.memberRunner
+    else { return nil }
     guard record.isFounded || seen.hasData(host.layout) else {
       return Finding(
         .warning, code: "host.prepared-otherwise", host: host.name,

@@ -43,13 +43,13 @@ struct UpgradeRule: Sendable, Hashable {
 }
 
 /// A release of etcd that loses data, or may.
-struct FaultyRelease: Sendable, Hashable {
+package struct FaultyRelease: Sendable, Hashable {
   /// The first release that has the fault, and the first one without it.
   let since: Version, until: Version
   /// Whether nobody should be led there.
-  let isForbidden: Bool
+  package let isForbidden: Bool
   /// What it does.
-  let why: String
+  package let why: String
 
   /// Those that are known, the worst first. Sources: etcd's CHANGELOG-3.4 and CHANGELOG-3.5 at the releases that fix them.
   static let all = [
@@ -65,5 +65,10 @@ struct FaultyRelease: Sendable, Hashable {
   ]
 
   /// The fault of a release; nil: none that is known.
-  static func of(_ version: Version) -> FaultyRelease? { all.first { $0.since <= version && version < $0.until } }
+  package static func of(_ version: Version) -> FaultyRelease? {
+    all.first { $0.since <= version && version < $0.until }
+  }
+
+  /// The release to upgrade to.
+  package var successor: Version { UpgradePath.sound(like: since) }
 }

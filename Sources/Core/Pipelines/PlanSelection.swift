@@ -3,17 +3,21 @@ extension Plan {
   ///
   /// The order stays the goal's. A stage whose preconditions the selection leaves out while the plan has work for them is
   /// an error among the findings, as is a part of founding.
-  public func selecting(_ selection: StageSelection) -> Plan {
+  public func selecting(_ selection: StageSelection) -> Plan { selecting(selection, owed: OwedCommands()) }
+
+  /// The same, with the commands that earlier runs of the pipeline still owe.
+  func selecting(_ selection: StageSelection, owed: OwedCommands) -> Plan {
     var plan = self
     plan.selection = selection
     // Whatever is selected, an interrupted run's work is finished first, and hosts get what they lack: before that, the rest
     // cannot be planned. Another plan follows.
     guard !onlyResumes else { return plan }
-    var chooser = StageChooser(plan: self, selection: selection)
+    var chooser = StageChooser(plan: self, selection: selection, owed: owed)
     chooser.choose()
     plan.stages = chooser.stages
-    plan.leftOut = chooser.leftOut
     plan.findings += chooser.findings
+    guard !Goal.withHooks.contains(goal) else { return plan }
+    plan.leftOut = chooser.leftOut
     plan.looksAtHealth = chooser.looksAtHealth
     return plan
   }
@@ -23,6 +27,7 @@ extension Plan {
 private struct StageChooser {
   let plan: Plan
   let selection: StageSelection
+  let owed: OwedCommands
   var stages: [Stage] = []
   var leftOut: [LeftOutStage] = []
   var findings: [Finding] = []
@@ -30,13 +35,13 @@ private struct StageChooser {
   /// The commands so far: everything after a command waits for it.
   private var barrier: [Stage.ID] = []
 
-  init(plan: Plan, selection: StageSelection) {
-    self.plan = plan
-    self.selection = selection
+  init(plan: Plan, selection: StageSelection, owed: OwedCommands) {
+    (self.plan, self.selection, self.owed) = (plan, selection, owed)
   }
 
   mutating func choose() {
-    let pipeline = selection.pipeline.carryingControlPlane
+    let own = selection.pipeline
+    let pipeline = Goal.withHooks.contains(plan.goal) ? own.covering(plan.stages.map(\.id)) : own.carryingControlPlane
     for part in pipeline.parts {
       let reason = selection.reason(toLeaveOut: part)
       switch part {
@@ -44,7 +49,11 @@ private struct StageChooser {
       case .health: looksAtHealth = reason == nil
       case .run(let command): if reason == nil { add(command) }
       case .stage(let selected):
-        guard let stage = plan.stages.first(where: { $0.id == selected.id }) else { continue }
+        if reason == nil { addOwedTurns(of: selected) }
+        guard let stage = plan.stages.first(where: { $0.id == selected.id }) else {
+          if reason == nil, !owed.hosts(with: entry(.after, selected)).isEmpty { addAfter(selected) }
+          continue
+        }
         if let reason { leaveOut(stage, stage.hosts.map(\.host), reason) } else { add(stage, selected) }
       }
     }
@@ -75,17 +84,55 @@ private struct StageChooser {
     chosen.transport = selected.transport
     chosen.certificates.removeAll { !hosts.contains($0.host) }
     chosen.keeping.removeAll { !hosts.contains($0.host) }
-    chosen.hosts = stage.hosts.filter { hosts.contains($0.host) }.map { [plan] entry in
-      guard let host = plan.spec.hosts.first(where: { $0.name == entry.host }) else { return entry }
-      let around = { (commands: [PipelineCommand]) in
-        commands.compactMap { $0.step(at: host, of: plan.spec) }
+    chosen.hosts = stage.hosts.filter { hosts.contains($0.host) }.map { turn in
+      let after = steps(selected.afterEach, at: turn.host)
+      var chosen = turn
+      chosen.steps = steps(selected.beforeEach, at: turn.host) + turn.steps + after
+      // A host that leaves may be gone, and has no later turn.
+      if !after.isEmpty, plan.spec.hosts.contains(where: { $0.name == turn.host }) {
+        chosen.owes = [entry(.afterEach, selected)]
       }
-      var chosen = entry
-      chosen.steps = around(selected.beforeEach) + entry.steps + around(selected.afterEach)
       return chosen
     }
+    if !selected.after.isEmpty { chosen.owes = entry(.after, selected) }
     stages.append(chosen)
+    addAfter(selected)
+  }
+
+  private func entry(_ hook: OwedCommands.Hook, _ selected: SelectedStage) -> String {
+    OwedCommands.entry(hook, of: selected.id, in: selection.pipeline)
+  }
+
+  /// Commands at a member's turn. Control-plane nodes get none.
+  private func steps(_ commands: [PipelineCommand], at name: String) -> [Step] {
+    guard let host = plan.hosts.first(where: { $0.name == name && !plan.spec.controlPlane.contains($0) }) else {
+      return []
+    }
+    return commands.compactMap { $0.step(at: host, of: plan.spec) }
+  }
+
+  private mutating func addAfter(_ selected: SelectedStage) {
+    let count = stages.count
     for command in selected.after { add(command) }
+    if stages.count > count { stages[stages.count - 1].settles = entry(.after, selected) }
+  }
+
+  /// Adds `afterEach` for the hosts that are owed it, and have no turn in the stage now.
+  private mutating func addOwedTurns(of selected: SelectedStage) {
+    let entry = entry(.afterEach, selected)
+    let working = plan.stages.filter { $0.id == selected.id }.flatMap(\.hosts).map(\.host)
+    let owing = owed.hosts(with: entry).subtracting(working)
+    for name in plan.spec.hosts.map(\.name) where owing.contains(name) && selection.hosts?.contains(name) != false {
+      if !stages.contains(where: { $0.id == .owed }) {
+        var gate = GateRule()
+        gate.disturbs = false
+        stages.append(Stage(id: .owed, after: stages.map(\.id), rollout: .oneAtATime(gate: gate), hosts: []))
+        barrier = [.owed]
+      }
+      var turn = HostSteps(host: name, steps: steps(selected.afterEach, at: name))
+      turn.owes = [entry]
+      if let index = stages.firstIndex(where: { $0.id == .owed }) { stages[index].hosts.append(turn) }
+    }
   }
 
   private mutating func add(_ command: PipelineCommand) {
@@ -154,5 +201,31 @@ extension Pipeline {
     var pipeline = self
     pipeline.parts.insert(.stage(SelectedStage(.controlPlane)), at: index)
     return pipeline
+  }
+}
+
+extension Pipeline {
+  /// With all stages of a plan. One that it does not name comes directly before the next named one. The rest follows the
+  /// last named one, or else comes at the end, before `health`.
+  fileprivate func covering(_ planned: [Stage.ID]) -> Pipeline {
+    var rest = planned[...]
+    var all: [Part] = []
+    func take(_ count: Int = .max) {
+      all += rest.prefix(count).map { .stage(SelectedStage($0)) }
+      rest = rest.dropFirst(count)
+    }
+    let last = parts.lastIndex { if case .stage = $0 { true } else { false } }
+    for (index, part) in parts.enumerated() {
+      if case .stage(let named) = part {
+        let later = goal.stages.drop { $0 != named.id }
+        take(rest.prefix { rest.contains(named.id) ? $0 != named.id : !later.contains($0) }.count)
+        if rest.first == named.id { rest.removeFirst() }
+      }
+      if part == .health { take() }
+      all.append(part)
+      if index == last { take() }
+    }
+    take()
+    return Pipeline(name: name, goal: goal, parts: all)
   }
 }

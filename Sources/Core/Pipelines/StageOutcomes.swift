@@ -8,10 +8,14 @@ struct StageOutcomes: Sendable {
   /// What commands wrote, by stage and host.
   private(set) var outputs: [Stage.ID: [String: String]] = [:]
 
+  init(_ report: RunReport) {
+    outcomes = report.outcomes.compactMap { name, outcome in Stage.ID(rawValue: name).map { ($0, outcome) } }
+    for (name, output) in report.outputs { Stage.ID(rawValue: name).map { outputs[$0] = output } }
+  }
+
   init(of plan: Plan, after earlier: RunReport? = nil) {
     if let earlier {
-      outcomes = earlier.outcomes.compactMap { name, outcome in Stage.ID(rawValue: name).map { ($0, outcome) } }
-      for (name, output) in earlier.outputs { Stage.ID(rawValue: name).map { outputs[$0] = output } }
+      self = StageOutcomes(earlier)
       return
     }
     for stage in plan.goal.stages where !plan.stages.contains(where: { $0.id == stage }) {
@@ -47,6 +51,18 @@ struct StageOutcomes: Sendable {
 
   private static func word(_ name: String) -> String {
     String(name.uppercased().map { $0.isASCII && ($0.isLetter || $0.isNumber) ? $0 : "_" })
+  }
+}
+
+extension PipelineCommand {
+  /// What runs on the operator's machine after a run, with what its stages and commands have left.
+  package func operatorCommand(after report: RunReport?, of spec: ClusterSpec) -> OperatorCommand {
+    var command = operatorCommand(of: spec)
+    guard let report else { return command }
+    for variable in StageOutcomes(report).variables(hosts: spec.hosts) {
+      command.variables[variable.name] = variable.value
+    }
+    return command
   }
 }
 

@@ -15,8 +15,7 @@ struct DatabaseQuota {
 
   /// The quota that the configuration gives a host's member, in bytes; `Int64.max` if it gives none.
   func wanted(of host: String) -> Int64 {
-    let own = input.spec.hosts.first { $0.name == host }?.extraArguments ?? []
-    return Self.quota((own + input.spec.extraArguments).first { $0.name == Self.flag }?.value)
+    input.spec.quota(on: input.spec.hosts.first { $0.name == host })
   }
 
   /// What says how a larger quota comes to the members.
@@ -35,9 +34,16 @@ struct DatabaseQuota {
 
   static let flag = "quota-backend-bytes"
 
-  private static func quota(_ value: String?) -> Int64 { quota(value.flatMap(EtcdFlagValue.integer) ?? 0) }
+  fileprivate static func quota(_ value: String?) -> Int64 { quota(value.flatMap(EtcdFlagValue.integer) ?? 0) }
 
   /// What the flag's number means (etcd `server/storage/quota.go`, in 3.4 `etcdserver/quota.go`, `NewBackendQuota`): 0 is the
   /// default of 2 GiB, and with a negative number the database may grow without end.
-  private static func quota(_ number: Int64) -> Int64 { number < 0 ? .max : number == 0 ? 2 << 30 : number }
+  fileprivate static func quota(_ number: Int64) -> Int64 { number < 0 ? .max : number == 0 ? 2 << 30 : number }
+}
+
+extension ClusterSpec {
+  /// The quota that the configuration gives a host's member, in bytes.
+  package func quota(on host: HostSpec?) -> Int64 {
+    DatabaseQuota.quota(((host?.extraArguments ?? []) + extraArguments).first { $0.name == DatabaseQuota.flag }?.value)
+  }
 }

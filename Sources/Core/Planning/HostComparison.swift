@@ -13,6 +13,10 @@ struct HostComparison {
     let owner = host.service.owner
 
     for file in host.service.files { append(file, host, to: &part.service, &right) }
+    for path in host.observed.formerServiceFiles(of: host.host, host.service) where host.seen(path).kind == .regular {
+      part.service.append(
+        .remove(path: path, seen: host.seen(path), reasons: ["the service manager no longer names it"]))
+    }
     part.changesService = !part.service.isEmpty
     if part.changesService || host.service.needsActivation {
       part.service =
@@ -222,7 +226,7 @@ struct HostComparison {
   private func record(_ host: HostInput, completed: Bool) -> DesiredFile {
     let path = host.host.layout.memberRecord
     let seen = host.observed.record(host.host.layout)
-    let manager = input.spec.serviceManager.plugin
+    let manager = input.spec.memberRunner
     // A record without a validity keeps the present certificates. Pairs that were issued for another validity are all
     // replaced by the same plan.
     let validity =
@@ -230,7 +234,7 @@ struct HostComparison {
     if var seen, seen.isFounded, completed, seen.token == input.identity.token {
       seen.serviceManager = manager
       seen.validitySeconds = validity
-      seen.dataMount = host.dataMount
+      (seen.dataMount, seen.serviceFiles) = (host.dataMount, serviceFiles(host))
       return DesiredFile(path: path, mode: 0o600, content: .bytes(seen.json))
     }
     // What founding starts is asked for its ids during the run.
@@ -242,9 +246,14 @@ struct HostComparison {
       validitySeconds: validity)
     record.madeFolders = seen.map(\.madeFolders) ?? unmadeFolders(host)
     record.formerClusters = input.identity.formerClusters
-    record.dataMount = host.dataMount
+    (record.dataMount, record.serviceFiles) = (host.dataMount, serviceFiles(host))
     if completed, let ids = ids(of: host.host) { (record.clusterID, record.memberID) = ids }
     return DesiredFile(path: path, mode: 0o600, content: .bytes(record.json))
+  }
+
+  /// The files to record. Only a wrapper's change with its settings.
+  private func serviceFiles(_ host: HostInput) -> [String]? {
+    input.spec.wrappedServiceManager == nil ? nil : host.service.files.map(\.path).sorted()
   }
 
   /// The time that a host's pairs were issued for once the plan is carried out, in seconds.
@@ -269,11 +278,11 @@ struct HostComparison {
   private func joiningRecord(_ host: HostInput) -> DesiredFile {
     var record = MemberRecord(
       cluster: input.spec.name, member: host.host.name, token: input.identity.token,
-      serviceManager: input.spec.serviceManager.plugin,
+      serviceManager: input.spec.memberRunner,
       validitySeconds: recordedValidity(after: host.observed.record(host.host.layout)))
     record.madeFolders = host.observed.record(host.host.layout).map(\.madeFolders) ?? unmadeFolders(host)
     record.formerClusters = input.identity.formerClusters
-    record.dataMount = host.dataMount
+    (record.dataMount, record.serviceFiles) = (host.dataMount, serviceFiles(host))
     return DesiredFile(path: host.host.layout.memberRecord, mode: 0o600, content: .bytes(record.json))
   }
 
@@ -374,6 +383,13 @@ extension HostInput {
 
   private static func text(_ seconds: Int64) -> String {
     seconds % 3600 == 0 ? "\(seconds / 3600)h" : seconds % 60 == 0 ? "\(seconds / 60)m" : "\(seconds)s"
+  }
+}
+
+extension ObservedHost {
+  /// The files that the service manager named when the host's record was written, and does not name now.
+  func formerServiceFiles(of host: HostSpec, _ service: ServiceReply) -> [String] {
+    (record(host.layout)?.serviceFiles ?? []).filter { path in !service.files.contains { $0.path == path } }
   }
 }
 

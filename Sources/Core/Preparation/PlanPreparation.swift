@@ -76,8 +76,10 @@ struct PlanPreparation {
     let trusting = survey.observed.filter { name, _ in
       survey.controlPlane?[name].map { traits.includesControlPlane && !$0.isSomebodyElses } ?? true
     }
+    let target = traits.rotation == nil ? nil : try await assessment.issuersAuthority()
     let rotation = AuthorityRotation(
-      spec: spec, leaving: settings.otherHosts, observed: trusting, brought: brought, toolkit: settings.toolkit)
+      spec: spec, leaving: settings.otherHosts, observed: trusting, brought: target ?? brought,
+      toolkit: settings.toolkit)
     var staleTrust: Set<String> = []
     var leavesCertificates = false
     if let rotating = traits.rotation {
@@ -97,7 +99,14 @@ struct PlanPreparation {
           needsCertificates: traits.needsCertificates || membership?.joining.isEmpty == false
             || traits.makesMissingPairs && spec.hosts.contains { lacksPairs($0, survey.observed[$0.name], now) },
           keyAt: spec.authority.keyAt))
+    } else if identity.phase == .existing, traits.needsCertificates || traits.changesMembers,
+      let doubt = await assessment.issuerFinding(trusting: authority.plan.certificate)
+    {
+      // The key on a host may still be the only one that can sign for the cluster.
+      authority.findings.removeAll { $0.subject == .authority(.keyAstray) }
+      authority.findings.append(doubt)
     }
+    if rotation.isUnderWay { authority.findings.removeAll { $0.subject == .authority(.keyAstray) } }
     findings += authority.findings
     var hosts: [HostInput] = []
     for host in spec.hosts {
@@ -271,12 +280,10 @@ struct PlanPreparation {
       try await settings.plugins.manifestWriter.manifest(for: founding, answers: observed.answers),
       try await settings.plugins.manifestWriter.manifest(for: existing, answers: observed.answers)
     )
-    try checkAsked(
-      service.files.map(\.path) + service.folders.map(\.path), of: observed, by: settings.spec.serviceManager.plugin)
-    for reply in [manifests.0, manifests.1] {
-      try checkAsked(
-        (reply.configuration + reply.manifest).map(\.path), of: observed, by: settings.spec.manifestWriter.plugin)
-    }
+    let files = service.files + [manifests.0, manifests.1].flatMap { $0.configuration + $0.manifest }
+    let observed = try await completing(
+      observed, of: host,
+      files: files.map(\.path) + service.folders.map(\.path) + observed.formerServiceFiles(of: host, service))
     return HostInput(
       host: host, observed: observed, service: service, founding: manifests.0, existing: manifests.1,
       pairs: authority.map {
@@ -287,12 +294,15 @@ struct PlanPreparation {
       isHealthy: servesHere || EtcdSurvey.observation(of: host, answers: observed.answers).health.isHealthy)
   }
 
-  /// A plugin must have asked for the state of each path that it wants to write; otherwise nothing could be compared.
-  private func checkAsked(_ paths: [String], of observed: ObservedHost, by plugin: String) throws(PluginError) {
-    for path in paths where observed.answers.byKey[path] == nil {
-      throw PluginError(
-        plugin: plugin, why: "it wants to write \(path), but did not ask what is there",
-        fix: "report this to the plugin's author: probes(for:) must name the file")
+  /// Looks at the files that plugins name without having asked for them. A wrapper need not ask.
+  private func completing(_ observed: ObservedHost, of host: HostSpec, files: [String]) async throws -> ObservedHost {
+    let probes = files.filter { observed.answers.byKey[$0] == nil }.map { Probe.file(path: $0, limit: Probe.fileLimit) }
+    guard !probes.isEmpty else { return observed }
+    guard let seen = await assessment.look([host.name: probes + probes.foldersOfFiles]).first?.seen else {
+      throw RunFailure.notConnected(host)
     }
+    var all = observed
+    all.answers.byKey.merge(try seen.get().answers.byKey) { first, _ in first }
+    return all
   }
 }

@@ -17,6 +17,26 @@ extension ClusterRun {
     await assessment.ask(members)
   }
 
+  /// Makes calls to a member from this machine.
+  ///
+  /// - Parameter member: How it is asked: address, port, and client pair. It has the name of a connected host.
+  package func call<Value: Sendable>(
+    _ member: HostSpec, _ body: @Sendable (any EtcdAccess) async throws -> Value
+  ) async throws(RunFailure) -> Value {
+    guard let own = session.sessions[member.name] else { throw RunFailure.notConnected(member) }
+    do {
+      return try await MemberAccess(makeClient: settings.etcdClients)
+        .call(HostSession(host: member, transport: own.transport, opened: own.opened), body)
+    } catch { throw RunFailure(error, doing: "ask the member on", host: member) }
+  }
+
+  /// Finds the hosts that take no command while their lock is held, as with sshd's `MaxSessions 1`. A survey that ended
+  /// before the lock was taken has not shown that.
+  package func hostsBlockedByLock() async -> [RunFailure] {
+    let probes = settings.spec.hosts.map { ($0.name, [Probe.file(path: $0.layout.lockFile, limit: 0)]) }
+    return await look(Dictionary(uniqueKeysWithValues: probes)).map(\.seen).failures()
+  }
+
   /// Asks every member for its hash at one revision, if those that are known say nothing. No client has to wait for it:
   /// for a large database, members give the hashes that they stored at their last compaction, or none.
   ///

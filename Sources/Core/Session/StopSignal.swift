@@ -28,7 +28,14 @@ public final class StopSignal: Sendable {
 
   /// Does something that changes nothing on a host, and cancels it as soon as the run is asked to stop.
   func cancelling<Value: Sendable>(_ body: @escaping @Sendable () async throws -> Value) async throws -> Value {
-    let task = Task { try await body() }
+    try await interrupting { () async -> Result<Value, any Error> in
+      do { return .success(try await body()) } catch { return .failure(error) }
+    }.get()
+  }
+
+  /// Does something that says itself whether it was cancelled, and cancels it as soon as the run is asked to stop.
+  func interrupting<Value: Sendable>(_ body: @escaping @Sendable () async -> Value) async -> Value {
+    let task = Task { await body() }
     let id = state.withLock { state -> Int? in
       guard !state.isRequested else { return nil }
       state.lastID += 1
@@ -37,8 +44,8 @@ public final class StopSignal: Sendable {
     }
     if id == nil { task.cancel() }
     defer { if let id { state.withLock { $0.cancellations[id] = nil } } }
-    return try await withTaskCancellationHandler {
-      try await task.value
+    return await withTaskCancellationHandler {
+      await task.value
     } onCancel: {
       task.cancel()
     }

@@ -27,6 +27,8 @@ public struct MemberRecord: Sendable, Codable, Hashable {
   public var formerClusters: [FormerCluster]?
   /// Where the disk with the member's data is mounted; nil if the data has no disk of its own, or if that is unknown.
   package var dataMount: String?
+  /// The files of a service manager that wraps another one. Those that it no longer names are removed.
+  package var serviceFiles: [String]?
 
   /// Makes a record.
   public init(

@@ -8,6 +8,8 @@ public struct Pipeline: Sendable, Codable, Hashable {
   public var goal: Goal
   /// Its parts, in order.
   public var parts: [Part]
+  /// What runs on the operator's machine when the run is over; nil: nothing.
+  public var closing: ClosingCommands?
 
   /// Makes a pipeline.
   public init(name: String, goal: Goal, parts: [Part]) {

@@ -245,9 +245,7 @@ struct ResetPlanner {
         layout.authorityCertificate, layout.authorityKey, layout.nextAuthorityKey, layout.nextAuthorityCertificate,
       ]
     }
-    paths += [
-      layout.restoreScript, layout.restoreRecord, layout.pauseRecord, layout.rollRecord, layout.rollRecord + ".log",
-    ]
+    paths += [layout.restoreScript, layout.restoreRecord, layout.pauseRecord] + layout.notes
     var seen: Set<String> = []
     return paths.filter { seen.insert($0).inserted }
   }

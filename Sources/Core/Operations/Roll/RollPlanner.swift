@@ -17,14 +17,14 @@ struct RollPlanner {
     }
     let turns = hosts.sorted { rank($0) < rank($1) }.map(turn).filter { !$0.steps.isEmpty }
     let forgetting = hosts.map { host in
-      let record = host.host.layout.rollRecord
-      let command = HostCommand(["rm", "-f", "--", record, record + ".log"], summary: "forget the roll's progress")
+      let layout = host.host.layout
+      let command = HostCommand(
+        ["rm", "-f", "--", layout.rollRecord, layout.rollLog], summary: "forget the roll's progress")
       return HostSteps(host: host.host.name, steps: [.execute(command)])
     }
     var stages: [Stage] = []
     if request.startsOver {
-      stages.append(Stage(id: .preparing, after: [], rollout: .together, hosts: forgetting))
-      stages[0].words = StageWords(title: "Start over", done: "ready")
+      stages.append(Stage(id: .startingOver, after: [], rollout: .together, hosts: forgetting))
     }
     if !turns.isEmpty {
       stages.append(Stage(id: .rolling, after: stages.map(\.id), rollout: .oneAtATime(gate: input.gate), hosts: turns))

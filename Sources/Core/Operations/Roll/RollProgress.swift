@@ -8,18 +8,18 @@ struct RollProgress {
   /// Whether the host was rebooted since.
   var isRebooted = false
 
-  /// Runs the command ($3…) with a login's umask. If it succeeds, writes the record ($1): the roll ($2), boot id, and time.
+  /// Runs the command ($4…) with a login's umask. If it succeeds, writes the record ($1): the roll ($3), boot id, and time.
   ///
-  /// Its output goes to a file, so that a process which it leaves running keeps nobody waiting. The trap lets the end of that
+  /// Its output goes to a file ($2), so that a process which it leaves running keeps nobody waiting. The trap lets the end of that
   /// be shown after a timeout too.
   private static let runText =
-    #"f=$1 r=$2; shift 2; trap : TERM; (umask 022; exec "$@") >"$f.log" 2>&1; s=$?; tail -c 65536 "$f.log"; "#
-    + #"[ $s = 0 ] || { printf '\nthe whole output is in %s\n' "$f.log"; exit $s; }; rm -f "$f.log"; "#
+    #"f=$1 l=$2 r=$3; shift 3; trap : TERM; (umask 022; exec "$@") >"$l" 2>&1; s=$?; tail -c 65536 "$l"; "#
+    + #"[ $s = 0 ] || { printf '\nthe whole output is in %s\n' "$l"; exit $s; }; rm -f "$l"; "#
     + #"echo "$r $(cat \#(BootID.path)) $(date -u +%Y-%m-%dT%H:%M:%SZ)" >"$f""#
 
   /// The arguments that run a roll's command, and record it.
   static func recording(_ request: RollRequest, on host: HostSpec) -> [String] {
-    ["sh", "-c", runText, "quorate", host.layout.rollRecord, id(of: request)]
+    ["sh", "-c", runText, "quorate", host.layout.rollRecord, host.layout.rollLog, id(of: request)]
       + (request.command.isEmpty ? ["true"] : request.command)
   }
 

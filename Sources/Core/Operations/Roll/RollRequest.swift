@@ -35,7 +35,7 @@ struct Roll: Operation {
   static func standing(of plan: Plan, after report: RunReport) -> OperationStanding? {
     OperationStanding(
       text:
-        "the same command\(plan.stages.first?.id == .preparing ? " without --again" : "") continues with the hosts that are left",
+        "the same command\(plan.stages.first?.id == .startingOver ? " without --again" : "") continues with the hosts that are left",
       isOver: false)
   }
 

@@ -40,7 +40,7 @@ struct RotationPlanner {
     findings += unrestarted(in: stages)
     let restarted = stages.filter { $0.id != .reissue }.flatMap(\.hosts).map(\.host)
     findings += input.controlPlane?.downtime(restarting: restarted) ?? []
-    add(settle(rotation), .trustNew)
+    add(settle(rotation) ?? deleteOldKey(rotation), .trustNew)
     if request.undoes, input.hosts.contains(where: { host in host.pairs.contains { !$0.renewal.isEmpty } }),
       rotation.oldKey == nil
     {
@@ -231,6 +231,18 @@ struct RotationPlanner {
       id: .forgetOld, after: [], rollout: .together, hosts: [HostSteps(host: host.host.name, steps: own)])
   }
 
+  /// A cluster that moves to an issuer's CA leaves the key of its own behind.
+  private func deleteOldKey(_ rotation: AuthorityRotation) -> Stage? {
+    guard input.spec.authority.keyAt == .issuer, rotation.old != nil else { return nil }
+    let hosts = input.hosts.compactMap { host -> HostSteps? in
+      let path = host.host.layout.authorityKey
+      guard host.seen(path).kind == .regular else { return nil }
+      return HostSteps(
+        host: host.host.name, steps: [.remove(path: path, seen: host.seen(path), reasons: ["the old CA's key"])])
+    }
+    return hosts.isEmpty ? nil : Stage(id: .forgetOld, after: [], rollout: .together, hosts: hosts)
+  }
+
   /// A file of CAs, and a member that takes it: etcd reads it when it starts, and then only.
   private func trusting(
     _ host: HostInput, _ content: DesiredFile.Content, writes: Bool, isPlanned: Bool = false, before: [Step],
@@ -291,7 +303,8 @@ struct RotationPlanner {
         Finding(
           .error, code: "rotation.undo", what: "--undo is for a CA whose key is kept on the first host",
           why: "if the configuration names the CA, the configuration decides which one is new",
-          fix: "name the old CA's files under `ca` again, and run quorate certs rotate-ca"))
+          fix: "set `issuer` and `ca` back to the old CA, and run quorate certs rotate-ca; add --undo only if its key "
+            + "is on the first host"))
     }
     let issues =
       input.hosts.contains { host in host.pairs.contains { !$0.renewal.isEmpty } }
@@ -311,7 +324,7 @@ struct RotationPlanner {
         Finding(
           .note, code: "rotation.configured",
           what: "every host trusts the CA that the configuration names, and no other",
-          fix: "to rotate, name the new CA's files under `ca`"))
+          fix: "to rotate, name the new CA under `ca`, or give the issuer another one"))
     }
     return findings
   }

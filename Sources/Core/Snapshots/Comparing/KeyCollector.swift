@@ -11,7 +11,7 @@ package struct CollectedKeys: Sendable {
 /// when snapshots are compared.
 package struct KeyCollector {
   private let file: ScratchFile
-  private let digest: ValueDigest
+  private let digest: ValueDigest?
   private let capacity: Int
   private let accepts: (@Sendable (UnsafeRawBufferPointer) -> Bool)?
   /// Records as they came, and where each begins.
@@ -22,11 +22,11 @@ package struct KeyCollector {
 
   /// - Parameters:
   ///   - folder: Where there is room for what does not fit into memory.
-  ///   - digest: The same for all snapshots that are compared.
+  ///   - digest: The same for all snapshots that are compared; nil: none are.
   ///   - capacity: How many bytes of records are kept in memory, at most 1 GiB.
   ///   - accepts: Which keys are collected; nil: all.
   package init(
-    in folder: String, digest: ValueDigest, capacity: Int = 32 << 20,
+    in folder: String, digest: ValueDigest?, capacity: Int = 32 << 20,
     accepting accepts: (@Sendable (UnsafeRawBufferPointer) -> Bool)? = nil
   ) {
     file = ScratchFile(in: folder)
@@ -40,9 +40,12 @@ package struct KeyCollector {
       do throws(RunFailure) { try store() } catch { failure = error }
     }
     starts.append(UInt32(records.count))
+    let bytes = revision.key.count + revision.value.count
     let record = KeyRecord(
-      revision: revision.revision.main, place: revision.revision.sub, digest: digest.of(revision.value),
-      mark: revision.isDeletion ? 1 : 0, keySize: UInt32(revision.key.count))
+      revision: revision.revision.main, place: revision.revision.sub, digest: digest?.of(revision.value) ?? 0,
+      mark: revision.isDeletion ? 1 : 0, keySize: UInt32(revision.key.count), bytes: UInt32(bytes),
+      isEncrypted: revision.value.starts(with: "k8s:enc:".utf8),
+      allBytes: Int64(bytes))
     withUnsafeBytes(of: record) { records.append(contentsOf: $0) }
     records.append(contentsOf: revision.key)
   }
@@ -76,13 +79,17 @@ package struct KeyCollector {
         let difference = left.key.difference(to: right.key)
         return difference == 0 ? left.0.isNewer(than: right.0) : difference < 0
       }
-      var last: UnsafeRawBufferPointer?
+      var last: (record: KeyRecord, key: UnsafeRawBufferPointer)?
       for start in order {
         let (record, key) = KeyRecord.read(bytes, at: Int(start))
-        if let last, last.difference(to: key) == 0 { continue }
-        try writer.append(record, key)
-        last = key
+        if let same = last, same.key.difference(to: key) == 0 {
+          last = (same.record.merging(record), key)
+          continue
+        }
+        if let last { try writer.append(last.record, last.key) }
+        last = (record, key)
       }
+      if let last { try writer.append(last.record, last.key) }
     }
   }
 }

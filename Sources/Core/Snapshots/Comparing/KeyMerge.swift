@@ -35,9 +35,9 @@ struct KeyMerge {
     {
       let record = readers[index].record
       if isLater[index] {
-        after = after.map { record.isNewer(than: $0) ? record : $0 } ?? record
+        after = after?.merging(record) ?? record
       } else {
-        before = before.map { record.isNewer(than: $0) ? record : $0 } ?? record
+        before = before?.merging(record) ?? record
       }
       if try !readers[index].advance() {
         heap.swapAt(0, heap.count - 1)

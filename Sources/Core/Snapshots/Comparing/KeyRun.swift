@@ -9,11 +9,25 @@ struct KeyRecord {
   var mark: UInt32 = 0
   /// The length of the key, which follows the record.
   var keySize: UInt32
+  /// The size of key and value at this change.
+  var bytes: UInt32 = 0
+  /// Whether the value is one that a kube-apiserver has encrypted.
+  var isEncrypted = false
+  /// How many changes of the key are stored, and their size together.
+  var changes: Int64 = 1
+  var allBytes: Int64 = 0
 
   static let size = MemoryLayout<KeyRecord>.size
 
   /// Whether this is the later one of two changes of a key.
   func isNewer(than other: KeyRecord) -> Bool { (revision, place) > (other.revision, other.place) }
+
+  /// The later one of two changes of a key, which then counts both.
+  func merging(_ other: KeyRecord) -> KeyRecord {
+    var newer = isNewer(than: other) ? self : other
+    (newer.changes, newer.allBytes) = (changes + other.changes, allBytes + other.allBytes)
+    return newer
+  }
 
   /// Reads a record.
   static func read(_ bytes: UnsafeRawBufferPointer, at offset: Int) -> (KeyRecord, key: UnsafeRawBufferPointer) {

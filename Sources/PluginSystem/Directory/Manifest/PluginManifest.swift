@@ -144,11 +144,13 @@ public struct PluginManifest: Sendable, Hashable {
 
   /// What Core knows of a plugin, as one of its kinds.
   public func descriptor(as kind: PluginKind) -> PluginDescriptor {
-    PluginDescriptor(
+    var descriptor = PluginDescriptor(
       id: id, kind: kind, version: version, summary: summary, settings: settings,
       manifestForm: [.serviceManager, .manifestWriter].contains(kind) ? manifestForm : nil,
       keepsAuthorityKey: kind == .certIssuer && keepsAuthorityKey,
       needsAuthorityCertificate: kind == .certIssuer && needsAuthorityCertificate,
       needsAuthorityKey: kind == .certIssuer && needsAuthorityKey ? true : nil)
+    descriptor.wraps = wraps
+    return descriptor
   }
 }

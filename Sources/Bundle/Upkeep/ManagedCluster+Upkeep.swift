@@ -1,0 +1,59 @@
+internal import QuorateConfiguration
+public import QuorateCore
+
+extension ManagedCluster {
+  /// Does what is due by a policy: backup, pruning, proof, and one renewal or defragmentation. It never removes a member,
+  /// and never restores. With ``isDryRun``, it only says what is due.
+  ///
+  /// - Parameter given: Nil: the configuration's `spec.upkeep`.
+  /// - Returns: Also what has failed, and what is wrong with the cluster.
+  /// - Throws: ``ClusterProblem`` if there is no policy, the cluster cannot be looked at, or the call was cancelled.
+  public func upkeep(_ given: UpkeepPolicy? = nil) async throws(ClusterProblem) -> UpkeepReport {
+    let policy = if let given { given } else { try configuredUpkeep() }
+    var report: UpkeepReport
+    do { report = try await UpkeepRun(cluster: self, policy: policy).carryOut() } catch {
+      warn([], await run(policy.closing, after: "upkeep", problem: error))
+      throw error
+    }
+    // Somebody is at work on the cluster then, and knows how it is.
+    let problem = report.offNote == nil ? report.problems.first { $0.cause != .waiting } : nil
+    let failures = await run(policy.closing, after: "upkeep", problem: problem)
+    if !failures.isEmpty { report.problems.append(ClusterProblem(failures, now: "")) }
+    return report
+  }
+
+  /// The configuration's policy.
+  package func configuredUpkeep() throws(ClusterProblem) -> UpkeepPolicy {
+    if let policy = loaded?.upkeep { return policy }
+    let missing = Finding(
+      .error, code: "config.upkeep", position: loaded?.positions["spec"], what: "`spec.upkeep` is missing",
+      why: "it says what is done, and when",
+      fix: "add it: `upkeep: {backupEvery: 6h, keep: {latest: 28}, proveEvery: 24h, renew: true, defrag: {}}`")
+    throw ClusterProblem(.configurationUnusable, [missing])
+  }
+
+  /// Switches ``upkeep(_:)`` off, wherever it runs: the hosts keep the switch. A run that has begun a task finishes it.
+  public func switchUpkeepOff(reason: String? = nil) async throws(ClusterProblem) {
+    let note = "since \(ThisMachine.moment().text), by \(ThisMachine.whoAndWhere)" + (reason.map { ": \($0)" } ?? "")
+    try await withRun { managed in
+      let failures =
+        await managed.run.connect() + managed.run.switchUpkeep(offWith: HostWords.printable(String(note.prefix(280))))
+      guard failures.count < spec.hosts.count else { throw ClusterProblem(failures, now: "upkeep is not switched off") }
+      // One host that has the switch is enough: nothing disturbs the members unless all of them answer.
+      warn(failures.map { Finding(.warning, code: $0.code, host: $0.host, what: $0.what, why: $0.why) })
+    }
+  }
+
+  /// Switches ``upkeep(_:)`` on again, with a full budget of retries.
+  public func switchUpkeepOn() async throws(ClusterProblem) {
+    try await withRun { managed in
+      var failures = await managed.run.connect() + managed.run.switchUpkeep(offWith: nil)
+      var record = await managed.run.upkeepState().record
+      if !record.attempts.isEmpty {
+        (record.serial, record.attempts) = (record.serial + 1, [:])
+        failures += try await managed.run.store(record)
+      }
+      try managed.check(failures, now: "upkeep is off again if such a host comes back with its switch")
+    }
+  }
+}

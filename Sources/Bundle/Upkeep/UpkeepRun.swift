@@ -1,0 +1,134 @@
+internal import QuorateCore
+
+/// One run of `upkeep`: it looks, decides, and calls the verbs that a person would.
+struct UpkeepRun {
+  private var cluster: ManagedCluster
+  private let policy: UpkeepPolicy
+  private var record = UpkeepRecord()
+  private var snapshot: NewSnapshot?
+
+  init(cluster: ManagedCluster, policy: UpkeepPolicy) {
+    (self.cluster, self.policy) = (cluster, policy)
+    (self.cluster.acceptsDowntime, self.cluster.pipeline, self.cluster.reviewedPlan) = (false, nil, nil)
+    self.cluster.approve = { proposal in
+      try proposal.plan.map(Self.checkIsHarmless)
+      return try await cluster.approve?(proposal) ?? true
+    }
+  }
+
+  consuming func carryOut() async throws(ClusterProblem) -> UpkeepReport {
+    let state = try await cluster.withRun { managed in
+      // The report below names the hosts that do not answer.
+      _ = await managed.run.connect()
+      return await managed.run.upkeepState()
+    }
+    let seen = try await cluster.report(comparing: .none)
+    let certificates = policy.renews && seen.failures.isEmpty ? try await cluster.checkCertificates() : nil
+    var facts = UpkeepFacts(of: cluster.spec, seen, certificates)
+    (record, facts.record, facts.isOff) = (state.record, state.record, state.offNote != nil)
+    if !state.isComplete { facts.obstacle = facts.obstacle ?? "a host did not say whether upkeep is switched off" }
+    let decision = UpkeepDecision(policy, facts)
+    var report = UpkeepReport(items: decision.items, offNote: state.offNote)
+    for (index, item) in decision.items.enumerated() where item.outcome == .due && !cluster.isDryRun {
+      if item.task == .prune && snapshot == nil || item.task == .proof && snapshot == nil && facts.lastBackup == nil {
+        (report.items[index].outcome, report.items[index].text) = (.held, "there is no new snapshot")
+        continue
+      }
+      cluster.emit(.step("\(item.task.name): \(item.text)"))
+      do {
+        try await carryOut(item.task, compacting: decision.compacts)
+        report.items[index].outcome = .done
+      } catch {
+        if error.cause == .interrupted { throw error }
+        report.items[index].outcome = error.cause == .waiting ? .held : .failed
+        report.problems.append(error)
+      }
+    }
+    report.problems = [trouble(seen, certificates, decision)].compactMap(\.self) + report.problems
+    return report
+  }
+
+  /// What only a person can mend. A member that is paused is down on purpose.
+  private func trouble(
+    _ seen: ClusterReport, _ certificates: CertificateReport?, _ decision: UpkeepDecision
+  ) -> ClusterProblem? {
+    var findings = seen.findings.filter { $0.severity == .error && $0.subject != .member(.paused) } + decision.troubles
+    for own in certificates?.check.certificates ?? [] where !own.isRenewable && own.level != .right {
+      findings += own.findings.map {
+        Finding(.error, code: $0.code, host: $0.host, what: $0.what, why: $0.why, fix: $0.fix)
+      }
+    }
+    let failures = seen.failures + seen.nodeFailures
+    guard !findings.isEmpty || !failures.isEmpty else { return nil }
+    let isUnreached = ClusterVerdict(failures) == .incomplete(.unreachable)
+    return ClusterProblem(
+      .unchanged, Diagnostics(failures: failures),
+      Diagnostics(findings: findings, now: "upkeep leaves this to you"), cause: isUnreached ? .unreachable : .failed)
+  }
+
+  private mutating func carryOut(_ task: UpkeepTask, compacting: Bool) async throws(ClusterProblem) {
+    switch task {
+    case .backup: try await backUp()
+    case .prune: try await cluster.pruneSnapshots(keeping: retention, after: snapshot)
+    case .proof: try await cluster.proveLatestSnapshot(through: policy.decrypt)
+    default:
+      try await disturb(task, by: task == .renew ? .renew(RenewalRequest()) : .defragment([], compacting: compacting))
+    }
+  }
+
+  private var retention: SnapshotRetention {
+    let keep = policy.keep ?? UpkeepPolicy.Keep()
+    return SnapshotRetention(
+      latest: keep.latest, hours: keep.hourly, days: keep.daily, weeks: keep.weekly, months: keep.monthly)
+  }
+
+  private mutating func backUp() async throws(ClusterProblem) {
+    do { snapshot = try await cluster.saveSnapshot(through: policy.encrypt) } catch {
+      // Snapshots that the store did not take wait on this machine, and must not fill its disk.
+      if error.state == .unfinished, policy.keep != nil,
+        let folder = try? ThisMachine.snapshotFolder(of: cluster.spec.name)
+      {
+        do { try await cluster.pruneSnapshots(keeping: retention, store: folder) } catch {
+          cluster.warn(error.findings)
+        }
+      }
+      throw error
+    }
+  }
+
+  private mutating func disturb(_ task: UpkeepTask, by request: PlanRequest) async throws(ClusterProblem) {
+    var before = record
+    try await store(record.beginning(task, at: ThisMachine.moment()))
+    do { try await cluster.perform(request) } catch {
+      // Another run has the lock, or the issuer answers later. That is no failure.
+      if error.cause == .waiting {
+        before.serial = record.serial + 1
+        try await store(before)
+      }
+      throw error
+    }
+    let after = task == .defrag ? try await cluster.report(comparing: .none) : nil
+    let sizes = after?.members.compactMap(\.observation.status?.databaseSize)
+    try await store(record.finishing(task, at: ThisMachine.moment(), databaseBytes: sizes?.max()))
+  }
+
+  private mutating func store(_ new: UpkeepRecord) async throws(ClusterProblem) {
+    try await cluster.withRun(now: "the count of attempts could not be stored") { managed in
+      let failures = try await managed.run.connect() + managed.run.store(new)
+      // A later run reads the latest record of any host.
+      if failures.count == managed.spec.hosts.count { throw failures[0] }
+    }
+    record = new
+  }
+
+  /// The plan is made under the locks, and the cluster may have changed since it was looked at.
+  private static func checkIsHarmless(_ plan: Plan) throws(RunFailure) {
+    let risks = plan.risks
+    let turns = plan.stages.first { $0.id == .defragmenting }?.hosts.count ?? plan.spec.hosts.count
+    let isWhole = turns == plan.spec.hosts.count && !plan.findings.contains { $0.isOfMember || $0.isOfConnection }
+    guard !isWhole || risks.changesMembers || risks.losesData || risks.causesDowntime else { return }
+    throw RunFailure(
+      code: "upkeep.changed", what: "the task is not safe to do unattended",
+      why: "a member was paused or has failed in the meantime", fix: "see quorate health")
+  }
+}

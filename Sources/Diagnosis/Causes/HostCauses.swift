@@ -1,0 +1,113 @@
+internal import QuorateCore
+
+/// What is wrong with the hosts: processes, processors, memory and clocks.
+struct HostCauses {
+  let watch: ClusterWatch
+
+  var all: [Cause] {
+    watch.members.flatMap { [absence(of: $0), Self.starvation(of: $0), memory(of: $0)].compactMap(\.self) } + clocks
+  }
+
+  private func absence(of member: WatchedMember) -> Cause? {
+    let name = member.name
+    if let failure = member.patient.failure {
+      // A host that only this machine cannot reach is unknown, not down.
+      let inward = watch.links.filter { $0.to == name && watch[$0.from]?.patient.failure == nil }
+      guard !inward.isEmpty, inward.allSatisfy({ $0.fault != nil }) else { return nil }
+      return Cause(
+        kind: .hostDown, hosts: [name], what: "the host is down, or cut off",
+        evidence: ["this machine cannot reach it: \(failure.why)"] + inward.map { "\($0.name): \($0.fault ?? "")" },
+        fix: "check its console and its network. The member catches up by itself when the host is back")
+    }
+    if member.patient.isPaused {
+      return Cause(
+        kind: .paused, hosts: [name], what: "the member is paused", evidence: [],
+        fix: "when the work on its host is done: quorate member resume \(name)")
+    }
+    guard let process = member.patient.process else {
+      return Cause(
+        kind: .memberDown, hosts: [name], what: "etcd does not run", evidence: ["the host has no such process"],
+        fix: "see its log on the host. With a configuration, quorate health says why it ended")
+    }
+    if member.activity?.isSuspended == true {
+      return Cause(
+        kind: .suspended, hosts: [name], what: "etcd's process is suspended", evidence: ["none of its threads can run"],
+        fix: "let it continue, on the host: kill -CONT \(process). If its cgroup or container is frozen, thaw that")
+    }
+    // It listens, but takes no request.
+    guard member.earlier != nil, member.metrics == nil else { return nil }
+    return Cause(
+      kind: .silent, hosts: [name], what: "etcd has stopped answering",
+      evidence: ["it gave its metrics at the start, and not at the end"], fix: "see its log on the host")
+  }
+
+  static func starvation(of member: WatchedMember) -> Cause? {
+    guard let activity = member.activity, member.patient.process != nil else { return nil }
+    var (evidence, fix): ([String], [String]) = ([], [])
+    if activity.throttledShare >= 0.25 {
+      evidence.append("a cgroup's limit stopped it in \(activity.throttledShare.percentText) of its periods")
+      fix.append("remove the processor limit from etcd's pod or unit")
+    }
+    // On a busy host threads wait too, but briefly each time.
+    if let (ran, waited, turns) = activity.scheduling, waited >= max(activity.seconds / 5, 4 * ran),
+      waited >= 0.004 * turns
+    {
+      evidence.append(
+        "in \(activity.seconds.latencyText) its threads ran for \(ran.latencyText), and waited \(waited.latencyText) for a "
+          + "processor: \((waited / max(1, turns)).latencyText) each time")
+      if let hog = activity.busiest(by: \.seconds), hog.rate >= 0.1 {
+        evidence.append(
+          "\(HostWords.printable(hog.name)) (process \(hog.id)) used \(hog.rate.percentText) of a processor")
+      }
+      if fix.isEmpty { fix.append("move other programs off the host, or give it more processors") }
+    }
+    if let stolen = activity.stolenShare, stolen >= 0.2 {
+      evidence.append("the hypervisor gave \(stolen.percentText) of the processors' time to other machines")
+      fix.append("use a machine with dedicated processors")
+    }
+    guard !evidence.isEmpty else { return nil }
+    return Cause(
+      kind: .processor, hosts: [member.name], what: "etcd does not get enough processor time", evidence: evidence,
+      limit: "it must answer each heartbeat, every \(member.patient.heartbeat.latencyText)",
+      fix: fix.joined(separator: "; "), weight: activity.scheduling?.waited ?? 0)
+  }
+
+  private func memory(of member: WatchedMember) -> Cause? {
+    guard let reading = member.activity?.after, let used = reading.memory["VmRSS"] else { return nil }
+    var evidence: [String] = []
+    if let swapped = reading.memory["VmSwap"], swapped >= max(4 << 20, used / 10) {
+      evidence.append("\(swapped.bytesText) of etcd is in swap")
+    }
+    if let all = reading.memory["MemTotal"], let free = reading.memory["MemAvailable"], free < all / 20 {
+      evidence.append("\(free.bytesText) of the host's \(all.bytesText) is available")
+    }
+    if let limit = reading.memoryLimit, used >= limit / 10 * 9 {
+      evidence.append("it uses \(used.bytesText), and its cgroup allows \(limit.bytesText)")
+    }
+    guard !evidence.isEmpty else { return nil }
+    return Cause(
+      kind: .memory, hosts: [member.name], what: "etcd is short of memory", evidence: evidence,
+      limit: "no swap, and 5 % of the host's memory available",
+      fix: "give the host or the cgroup more memory, at least as much as the database's quota, and turn swap off")
+  }
+
+  /// The clocks that are more than a second from the middle one.
+  private var clocks: [Cause] {
+    let offsets = watch.members.compactMap { member in
+      member.patient.clockOffset.map { (name: member.name, offset: $0) }
+    }
+    // This machine's own clock decides between two.
+    let sorted = (offsets.map(\.offset) + (offsets.count == 2 ? [0] : [])).sorted()
+    guard offsets.count > 1, abs((offsets.map(\.offset).max() ?? 0) - (offsets.map(\.offset).min() ?? 0)) > 1 else {
+      return []
+    }
+    let middle = sorted[sorted.count / 2]
+    return offsets.filter { abs($0.offset - middle) > 0.5 }.map { name, offset in
+      Cause(
+        kind: .clocks, hosts: [name], what: "the host's clock is off",
+        evidence: ["it is \(abs(offset - middle).latencyText) \(offset > middle ? "ahead of" : "behind") the others"],
+        limit: "1 s between members", fix: "turn on time synchronization there: timedatectl set-ntp true",
+        weight: abs(offset - middle))
+    }
+  }
+}
