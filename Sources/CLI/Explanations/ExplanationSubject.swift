@@ -10,8 +10,7 @@ struct ExplanationSubject {
   /// Every code that Quorate reports has an entry in one of these; a test compares them with the sources.
   static let all = [
     configuration, yaml, beginnings, commands, hosts, work, etcd, members, controlPlane, certificates, snapshots,
-    upgrades, plugins,
-    programs, downloads,
+    upgrades, diagnoses, plugins, programs, downloads,
   ]
 
   /// Makes a subject.

@@ -48,7 +48,8 @@ extension PrintedObject.Section {
     title: "While a command is at work",
     about: """
       Commands that reach hosts print these as things happen. The journal of a run has them too. For a pipeline's command on the
-      operator's machine, `host` is `operator`, or the host whose turn it is.
+      operator's machine, `host` is `operator`, or the host whose turn it is. Each of these objects also has
+      `cluster`, the cluster's name, and `time`.
       """,
     text: """
       survey-started
@@ -223,5 +224,6 @@ extension PrintedObject.Section {
       exit of a journal
       The last line. It is missing if the run was killed.
       - status (whole number): The [exit status](exit-statuses.md).
+      - code (text or null): The code of the first error. A `diagnostic` before this line has the rest of it.
       """)
 }

@@ -58,8 +58,13 @@ enum ExitStatusesPage {
     | `quorate verify` | every file is right | a file is wrong, or a member does not serve | |
     | `quorate status`, `quorate health` | the cluster is healthy | it is not | it is, and its backups are older than you allow |
     | `quorate alarms` | no alarm is active | an alarm is active | |
+    | `quorate doctor` | no cause was found | a member or the cluster does not serve | it is slow or at risk |
+    | `quorate doctor --disk`, `--security` | all passes | | a disk is too slow, or a control fails |
+    | `quorate upkeep` | all that was due is done | a task failed, or the cluster needs you | a task was held back |
 
     The API servers of the [control-plane nodes](../operations/control-plane.md) count like members here.
+
+    The commands that only look also end with 69 if a host refuses the login or sudo: its member may well be serving.
 
     `certs check` ends with 69 only if nothing critical was found on the hosts that could be reached.
 

@@ -59,7 +59,7 @@ extension PrintedObject.Section {
       summary of `status` and `health`
       The cluster as a whole.
       - healthy (true or false): Whether all is well.
-      - quorum (true or false): Whether enough members serve.
+      - quorum (true, false or null): Whether enough members serve; null if too few hosts could be asked to know.
       - voters (whole number): How many members have a vote.
       - healthyVoters (whole number): How many of them serve.
       - needed (whole number): How many must serve.
@@ -194,14 +194,24 @@ extension PrintedObject.Section {
       A value of the configuration, as it takes effect.
       - path (text): The key: `spec.etcd.version`.
       - value (anything): The value. A secret is never shown.
-      - secret (true or false): There, and true, if it is a secret.
-      - description (text): What holds, if no single value says it.
-      - origin (text): Where it comes from: `configuration`, `environment`, `default`, `env` or `file`.
-      - file (text): The file that it is written in.
-      - line (whole number): The line in that file.
-      - column (whole number): The column in that line.
+      - secret (true or false): Whether it is a secret.
+      - description (text or null): What holds, if no single value says it.
+      - origin (text or null): Where it comes from: `configuration`, `environment`, `default`, `env` or `file`. Null with
+        `--no-origins`, like the keys below.
+      - file (text or null): The file that it is written in.
+      - line (whole number or null): The line in that file.
+      - column (whole number or null): The column in that line.
       - environment (text or null): The environment that it is written in.
       - references (list of texts): The variables and files that it is taken from.
+
+      configuration of `init -f -` and `adopt -f -`
+      The new configuration, which goes to no file.
+      - text (text): Its YAML.
+
+      summary of `export prometheus`
+      The last line.
+      - outcome (text): `done`.
+      - files (list of texts): The files that were written.
 
       summary of `config`
       The last line.

@@ -118,6 +118,11 @@ extension ExplanationSubject {
       The issuer answered, but left out one of the certificates.
       fix: Report this to the author of the issuer's plugin.
 
+      issuer.unknown
+      The issuer keeps the CA's key, and did not say which CA it signs with. Nothing needs it until certificates are
+      due.
+      fix: Fix the cause that the warning gives. `quorate plugins doctor` asks the issuer again.
+
       pending.damaged
       A request for a certificate that waits on a host was changed since Quorate wrote it.
       fix: Find out who changed it. Then remove the request and its key, and run the same command again. It makes new

@@ -16,6 +16,10 @@ extension ExplanationSubject {
       The transport `local` works on this machine only, so it cannot bring files to another host.
       fix: Write the files into a folder with `--to DIR`, and copy them yourself.
 
+      export.metrics-closed
+      The members serve their metrics only on loopback, where Prometheus cannot scrape them.
+      fix: Set `etcd: {metrics: network}`, and run `quorate apply`.
+
       export.none
       No host has a client certificate for the kube-apiserver, because the configuration says `apiserverClient: none`.
       fix: Set `apiserverClient` to `first` or `every` and run `quorate apply`. Or issue a certificate from the CA
@@ -26,9 +30,17 @@ extension ExplanationSubject {
       CA, is not a client certificate, or does not belong to its key.
       fix: See what is wrong with `quorate verify`, then run `quorate apply`.
 
+      export.other-file
+      A file that the export would write is there already, and is not from an earlier export for this cluster.
+      fix: Name another folder with `--to`.
+
       export.own-host
       The host that the files should go to is a member of the etcd cluster. `quorate apply` already puts them there.
       fix: Name the nodes of the control plane.
+
+      fleet.stopped
+      A cluster has failed, so the ones after it had no turn.
+      fix: Fix that cluster, or add `--keep-going`.
 
       images.archive
       The archive of images cannot be read.
@@ -76,9 +88,17 @@ extension ExplanationSubject {
       host was left as it is.
       fix: Fix what the command complains about, then run the same command again.
 
+      pipeline.owed
+      A pipeline's run ended before the commands that follow a stage had succeeded. A member may still be drained.
+      fix: Run the same pipeline again. It runs those commands, even if nothing else is left to do.
+
       pipeline.precondition
       A part of the plan was left out that must come before another part that was chosen.
       fix: Carry out the part that the error names as well, or leave out both.
+
+      plan.more-to-do
+      A saved plan was carried out as it promised, and a new plan would do more.
+      fix: Run `quorate plan` to see what is left.
 
       plan.outdated
       The command would now do something other than the plan given by `--plan`: the cluster or its configuration has
@@ -142,6 +162,10 @@ extension ExplanationSubject {
       systemctl refused to install, start or stop the timer.
       fix: Run the command that the error names by itself. `--show` prints the units for another scheduler.
 
+      usage.arguments
+      The command line cannot be read: an option is unknown, or has a wrong value.
+      fix: `--help` describes the command.
+
       usage.calendar
       systemd does not understand the time that was given for a timer.
       fix: Write the time as systemd.time(7) describes it. `systemd-analyze calendar` checks it.
@@ -192,6 +216,10 @@ extension ExplanationSubject {
       usage.other-address
       The configuration already has a host of this name, at another address. A member keeps its name and its address.
       fix: Give the new member another name.
+
+      usage.other-goal
+      The pipeline is for another command than the one that it was given to.
+      fix: Give it to the command for its `goal`, or change that.
 
       usage.other-plan
       The plan given by `--plan` was saved for another command, other arguments or another configuration.

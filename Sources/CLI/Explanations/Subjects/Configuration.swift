@@ -325,6 +325,10 @@ extension ExplanationSubject {
       There is no plugin of this name and kind.
       fix: Correct the name, or say where the plugin is with `pluginFolders`. The error lists the known ones.
 
+      config.upkeep
+      `spec.upkeep` is missing, or a part of it cannot work as it is written.
+      fix: Correct it as the error says. Without it, `quorate upkeep` does not know what to do.
+
       config.url
       This is not a URL.
       fix: Write it as `https://HOST:PORT`.
