@@ -28,7 +28,7 @@ struct CodesInSources {
     "quorate-etcd.service", "plugins.d", "quorate.lock", "k8s.gcr.io",
     "io.containerd.cri.v1", "io.containerd.grpc.v1.cri", "elsewhere.example", "infra0.example.com", "v1.20.2",
     "v.0123456789", "limits.answer", "settings.validity", "error", "health", "kubelet", "environment", "interrupted",
-    "waiting",
+    "waiting", "prometheus.yml", "defrag.window",
   ]
 
   private static let otherBeginnings = ["systemd-kubelet.", "systemd-etcd.", "spec."]

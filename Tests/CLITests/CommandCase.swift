@@ -87,6 +87,7 @@ struct CommandCase {
   private static func masked(_ text: String, _ folder: String) -> String {
     text.replacingOccurrences(of: folder, with: "/FOLDER")
       .replacing(/token ([a-z0-9-]+)-[0-9a-f]{8}/) { "token \($0.output.1)-XXXXXXXX" }
+      .replacing(/"time":"[0-9T:-]+Z"/, with: #""time":"TIME""#)
       .replacing(/is etcd [0-9.]+,/, with: "is etcd N.N.N,")
       .replacing(/\b[0-9]+\.[0-9]s\b/, with: "N.Ns")
   }

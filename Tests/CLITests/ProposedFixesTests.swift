@@ -14,7 +14,7 @@ import Testing
   private static let otherNames: Set = [
     "mayStartPrograms", "pinFile", "keyCertSign", "timeoutSeconds", "minAvailable", "abi", "executable", "id",
     "isolation", "kinds", "library", "limits", "of", "type", "words", "wraps", "etcd.local", "infra0", "claimRef",
-    "imagePullSecrets", "hostProgram",
+    "imagePullSecrets", "hostProgram", "managedFields", "metadata.managedFields",
   ]
 
   /// The text after each "quorate ", up to the end of the command.
@@ -107,7 +107,7 @@ import Testing
   /// faillock's.
   private static let otherOptions: Set = [
     "enable-grpc-gateway", "encryption-provider-config", "wal-dir", "etcd-servers", "peer-urls", "now", "list", "reset",
-    "patch",
+    "patch", "event-ttl", "etcd-compaction-interval",
   ]
 
   @Test func `Every option in a fix is one of the program's`() async throws {

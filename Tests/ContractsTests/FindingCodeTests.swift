@@ -38,6 +38,7 @@ import Testing
     .member(.lostData): "member.data-lost member.data-unreadable member.other-data member.removed",
     .member(.other): "member.unsupervised",
     .authority(.foreign): "ca.foreign",
+    .authority(.keyAstray): "ca.key-astray",
     .authority(.rotating): "ca.rotation",
     .authority(.expired): "ca.expired",
     .authority(.unreadable): "ca.unreadable",

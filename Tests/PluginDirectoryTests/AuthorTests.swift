@@ -140,7 +140,7 @@ import Testing
       """)
     let doctor = await run(["doctor"], in: folder)
     #expect(doctor.status == 1, "\(doctor.text)")
-    let told = "the issuer python-issuer does not name the CA that it signs with"
+    let told = "the issuer python-issuer is not ready to sign"
     #expect(doctor.errorText.contains(told), "\(doctor.errorText)")
     // Unchanged, it returns the CA that it is given.
     try folder.write("python-issuer.py", program, mode: 0o755)

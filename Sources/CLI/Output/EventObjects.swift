@@ -104,7 +104,7 @@ extension ConfigurationChange.Subject {
 extension Console {
   /// Prints a new configuration that goes to no file.
   func configuration(_ text: String) {
-    if format == .json { object("configuration", [("text", .string(text))]) } else { result(text) }
+    result(format == .json ? JSONLine("configuration", [("text", .string(text))]).text : text)
   }
 
   /// Shows what an outside plugin wrote, if it is for everyone: for the commands about plugins.

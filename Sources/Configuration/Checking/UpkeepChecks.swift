@@ -18,15 +18,15 @@ extension SpecAssembly {
       (keep.weekly, keep.monthly) = (counts["weekly"]?.integer ?? 0, counts["monthly"]?.integer ?? 0)
       policy.keep = keep
       if positions["spec.upkeep.keep"] != nil, counts.isEmpty {
-        refuse("keep", "is empty", why: "only the latest snapshot would stay", fix: "say how many stay: `{latest: 28}`")
+        reject("keep", "is empty", why: "only the latest snapshot would stay", fix: "say how many stay: `{latest: 28}`")
       }
     }
     policy.defragmentation = content["defrag"].object.map { _ in defragmentation(of: content["defrag"]) }
     for key in ["keep", "encrypt"] where content[key] != .null && content["backupEvery"] == .null {
-      refuse(key, "has no effect", why: "no snapshot is taken", fix: "add `backupEvery: 6h`, or remove it")
+      reject(key, "has no effect", why: "no snapshot is taken", fix: "add `backupEvery: 6h`, or remove it")
     }
     if policy.encrypt != nil, policy.proofSeconds != nil, content["decrypt"] == .null {
-      refuse(
+      reject(
         "proveEvery", "needs `decrypt`", why: "the snapshots are encrypted", fix: "add the program that decrypts them")
     }
     return policy
@@ -39,7 +39,7 @@ extension SpecAssembly {
     rule.minimumBytes = content["minimumMiB"].integer.map { Int64($0) << 20 } ?? rule.minimumBytes
     rule.window = content["window"].string.flatMap(DailyWindow.init)
     if let text = content["window"].string, rule.window == nil {
-      refuse(
+      reject(
         "defrag.window", "is \(shown(text)), which is not a time window", fix: "write two times in UTC: `02:00-05:00`")
     }
     return rule
@@ -47,11 +47,11 @@ extension SpecAssembly {
 
   private mutating func program(_ key: String, in content: SettingsValue) -> [String]? {
     guard let words = content[key].list?.compactMap(\.string) else { return nil }
-    if words.isEmpty { refuse(key, "is empty", fix: "write a program and its arguments, or remove it") }
+    if words.isEmpty { reject(key, "is empty", fix: "write a program and its arguments, or remove it") }
     return words
   }
 
-  private mutating func refuse(_ key: String, _ fault: String, why: String = "", fix: String) {
+  private mutating func reject(_ key: String, _ fault: String, why: String = "", fix: String) {
     let path = "spec.upkeep.\(key)"
     findings.error("upkeep", at: place(path), "`\(path)` \(fault)", why: why, fix: fix)
   }

@@ -80,6 +80,8 @@ struct EffectiveTree {
     // What a part of a pipeline does not choose comes from the cluster's `spec`.
     if path.hasPrefix("pipelines") { return nil }
     switch key.type {
+    // Writing such a part is what turns it on.
+    case .object where path.hasPrefix("spec.upkeep"): return nil
     case .object(let inner) where !inner.keys.contains(where: \.isRequired):
       if case .mapping(let members) = object(.object([:]), inner, at: path) { return .mapping(members) }
       return nil

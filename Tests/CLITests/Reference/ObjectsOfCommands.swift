@@ -59,7 +59,7 @@ extension PrintedObject.Section {
       summary of `status` and `health`
       The cluster as a whole.
       - healthy (true or false): Whether all is well.
-      - quorum (true, false or null): Whether enough members serve; null if too few hosts could be asked to know.
+      - quorum (true or false or null): Whether enough members serve; null if too few hosts could be asked to know.
       - voters (whole number): How many members have a vote.
       - healthyVoters (whole number): How many of them serve.
       - needed (whole number): How many must serve.

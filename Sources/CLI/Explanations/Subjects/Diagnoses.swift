@@ -36,7 +36,7 @@ extension ExplanationSubject {
 
       doctor.faulty-release
       Members run a release of etcd that can lose data.
-      fix: Upgrade with `quorate upgrade`.
+      fix: Upgrade with `quorate upgrade --to VERSION`.
 
       doctor.fragmentation
       Much of the database's file is unused, and still counts against the quota.
@@ -96,7 +96,7 @@ extension ExplanationSubject {
 
       doctor.paused
       A member was stopped on purpose.
-      fix: When the work on its host is done, run `quorate member resume`.
+      fix: When the work on its host is done, run `quorate member resume NAME`.
 
       doctor.processor
       etcd waits for a processor: other programs, a cgroup's limit or the hypervisor take the time.
