@@ -15,7 +15,8 @@ import Testing
     #expect(typed.status == 0, "\(script): \(typed.everything)")
   }
 
-  @Test func `With etcd's authentication on, the missing user is reported with its fix, and then everything works`()
+  @Test(.long)
+  func `With etcd's authentication on, the missing user is reported with its fix, and then everything works`()
     async throws
   {
     try await Laptop.scenario { laptop in

@@ -99,7 +99,8 @@ import Testing
     }
   }
 
-  @Test func `A member with a large database is defragmented while it is stopped, and loses no write`() async throws {
+  @Test(.long)
+  func `A member with a large database is defragmented while it is stopped, and loses no write`() async throws {
     try await Laptop.scenario { laptop in
       try await found(laptop, megabytes: 36)
       try #require(try await laptop.etcdctl(0, ["del", "big", "--prefix"]).status == 0)

@@ -253,7 +253,7 @@ extension OnTheLab {
       ).split(separator: "\n").joined(separator: " ")
     }
 
-    @Test func `After a reset, hosts have the files they had before, and no others`() async throws {
+    @Test(.long) func `After a reset, hosts have the files they had before, and no others`() async throws {
       let someone = try await Lab.blank()
       let before = try await lists()
       try #require(try await someone.quorate("apply", "--yes").status == 0)

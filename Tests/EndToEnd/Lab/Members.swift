@@ -7,7 +7,8 @@ extension OnTheLab {
     /// A configuration that allows two members.
     private static let file = ClusterFile.lab(also: ["allowEvenMembers: true"])
 
-    @Test func `A member leaves, another is replaced, one comes back, and one without its data joins again`()
+    @Test(.long)
+    func `A member leaves, another is replaced, one comes back, and one without its data joins again`()
       async throws
     {
       let someone = try await Lab.founded(altering: true)

@@ -4,7 +4,7 @@ import Testing
 extension OnTheLab {
   /// Manual changes to a founded cluster are found and repaired.
   @Suite struct Repairs {
-    @Test func `verify reports what was tampered with, and it is repaired one host at a time`() async throws {
+    @Test(.long) func `verify reports what was tampered with, and it is repaired one host at a time`() async throws {
       let someone = try await Lab.founded(altering: true)
       try await Lab.hosts[0].shell("echo '# mine' >> /etc/kubernetes/kubeadmcfg.yaml")
       try await Lab.hosts[1].shell(

@@ -4,7 +4,7 @@ import Testing
 extension OnTheLab {
   /// Snapshots, and restoring clusters from them, on hosts with a kubelet.
   @Suite struct Restores {
-    @Test
+    @Test(.long)
     func `A cluster that lost all data is restored from a snapshot, with the image's tools if a host has none`()
       async throws
     {
