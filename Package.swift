@@ -152,7 +152,9 @@ let package = Package(
     module("Plan", needs: ["QuorateContracts", "QuorateKubeadm", "QuorateEtcdAPI"]),
     module(
       "Core", needs: ["QuoratePlan", "QuorateContracts", "QuorateKubeadm", "QuorateEtcdAPI"],
-      resources: ["Host/program.sh", "Host/restore.sh", "ControlPlane/control-plane.sh"].map { .embedInCode($0) }),
+      resources: [
+        "Host/program.sh", "Host/restore.sh", "ControlPlane/control-plane.sh", "Operations/Migrate/stacked.sh",
+      ].map { .embedInCode($0) }),
     // What hosts lack: which programs belong together, where they come from, and the file that brings them to sites without a
     // network.
     module(

@@ -32,7 +32,7 @@ struct Quorate: AsyncParsableCommand {
         name: "Setup",
         subcommands: [
           PlanCommand.self, ShowCommand.self, ApplyCommand.self, RunCommand.self, PipelinesCommand.self,
-          ExportCommand.self,
+          MigrateCommand.self, ExportCommand.self,
           ImagesCommand.self, BundleCommand.self,
         ]),
       CommandGroup(

@@ -33,6 +33,7 @@ public enum Goal: Sendable, Hashable {
   package static let resumeMember = Goal.named("resume-member")
   package static let restoreObjects = Goal.named("restore-objects")
   package static let roll = Goal.named("roll")
+  package static let migrate = Goal.named("migrate")
 
   /// The goals that have a pipeline of their own, and whose stages a configuration's pipelines may choose from.
   public static let withPipelines: [Goal] = [.bootstrap]
@@ -44,7 +45,7 @@ extension Goal: RawRepresentable, Codable, CaseIterable {
   /// Every goal that a verb has.
   public static let allCases: [Goal] = [
     .bootstrap, .moveLeader, .reset, .renew, .rotateCA, .addMember, .removeMember, .replaceMember, .defragment, .disarm,
-    .restore, .undoRestore, .upgrade, .pauseMember, .resumeMember, .restoreObjects, .roll,
+    .restore, .undoRestore, .upgrade, .pauseMember, .resumeMember, .restoreObjects, .roll, .migrate,
   ]
 
   /// Reads what ``rawValue`` writes.
@@ -92,6 +93,11 @@ extension Goal {
     case .resumeMember: [.starting]
     case .restoreObjects: [.snapshot, .objects]
     case .roll: [.startingOver, .rolling, .rolled]
+    case .migrate:
+      [
+        .resuming, .snapshot, .saving, .rescuing, .starting, .removing, .files, .joining, .controlPlane, .leaving,
+        .update, .tidying, .closing,
+      ]
     case .bootstrap, .addMember, .removeMember, .replaceMember, .named:
       [
         .resuming, .service, .files, .founding, .hardening, .starting, .snapshot, .removing, .joining, .controlPlane,

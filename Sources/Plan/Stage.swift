@@ -182,6 +182,10 @@ extension Stage.ID {
   package static let startingOver = Stage.ID.named("starting-over")
   package static let rolling = Stage.ID.named("rolling")
   package static let rolled = Stage.ID.named("rolled")
+  package static let saving = Stage.ID.named("saving")
+  package static let rescuing = Stage.ID.named("rescuing")
+  package static let tidying = Stage.ID.named("tidying")
+  package static let closing = Stage.ID.named("closing")
 
   /// Whether members come or go by it.
   public var changesMembers: Bool { StageKind.of(self).rules.contains(.changesMembers) }

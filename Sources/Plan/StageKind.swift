@@ -103,6 +103,10 @@ package struct StageKind: Sendable, Hashable {
     StageKind(.startingOver, "Start over", done: "ready", writesFiles: false),
     StageKind(.rolling, "Work on the hosts, one at a time", done: "done", writesFiles: false),
     StageKind(.rolled, "Clean up after the roll", done: "cleaned up", writesFiles: false),
+    StageKind(.saving, "Save what kubeadm wrote, and reserve the hosts", done: "saved", writesFiles: false),
+    StageKind(.rescuing, "Restart the stacked member alone", done: "serves alone", writesFiles: false, .changesMembers),
+    StageKind(.tidying, "Set old data aside, and remove old keys", done: "cleaned up", writesFiles: false),
+    StageKind(.closing, "Release the hosts", done: "released", writesFiles: false),
     StageKind(.leader, "Move the leader", done: "leadership transferred"),
     StageKind(.reset, "Remove etcd from the hosts", done: "removed"),
 

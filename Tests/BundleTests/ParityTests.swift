@@ -60,6 +60,7 @@ import Testing
     Row("roll --yes -- true", refusal: "gate.closed") { cluster, _ in
       try await cluster.perform(.roll(RollRequest(command: ["true"])))
     },
+    Row("migrate !", refusal: "migrate.not-described") { cluster, _ in try await cluster.migrate() },
     Row("unlock") { cluster, _ in try await cluster.unlock() },
     Row("defrag !") { cluster, _ in try await cluster.perform(.defragment([], compacting: false)) },
     Row("upgrade --to 3.7.0 !", refusal: "upgrade") { cluster, _ in try await cluster.upgrade(to: Version(3, 7, 0)) },

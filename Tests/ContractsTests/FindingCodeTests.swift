@@ -89,7 +89,7 @@ import Testing
     .plugin: "plugin.any",
     .controlPlane: "control-plane.differs",
     .usage: "usage.any",
-    .other: "host data.two-places gate.blind run.internal",
+    .other: "host data.two-places gate.blind run.internal members.voter-down",
   ]
 
   @Test func `No code is renamed, and none changes its subject`() {

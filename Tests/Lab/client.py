@@ -5,6 +5,8 @@ client.py write LOG                  creates ten ConfigMaps a second, on one nod
                                      until LOG is removed. A write that fails is tried once on each other node
 client.py report LOG [FROM [UNTIL]]  prints, as JSON, what became of the writes that began in this time
 client.py lost LOG [FROM [UNTIL]]    prints the writes that were acknowledged in this time, and are not there
+client.py watch LOG                  notes the name of each of these ConfigMaps that a watch reports, until it is
+                                     killed. If a node ends the watch, it goes on from the same version on the next
 
 Times are seconds since 1970. LOG has a JSON object for each write.
 """
@@ -102,6 +104,28 @@ def write(log):
             time.sleep(max(0, entry["began"] + PAUSE - time.time()))
 
 
+def watch(log):
+    nodes = all_nodes()
+    path = f"{CONFIG_MAPS}?labelSelector=lab%3Dclient"
+    version = json.loads(nodes[0].ask("GET", path)[1])["metadata"]["resourceVersion"]
+    with log.open("w", buffering=1) as file:
+        print("watching", flush=True)
+        for node in itertools.cycle(nodes):
+            try:
+                node.connection.request("GET", f"{path}&watch=true&resourceVersion={version}")
+                for line in node.connection.getresponse():
+                    event = json.loads(line)
+                    # A node that has just started does not know that version. Another one may.
+                    if event.get("type") != "ADDED":
+                        break
+                    version = event["object"]["metadata"]["resourceVersion"]
+                    file.write(event["object"]["metadata"]["name"] + "\n")
+            except (OSError, http.client.HTTPException, ValueError) as error:
+                print(f"{node.address}: {error!r}", file=sys.stderr)
+            node.connection.close()
+            time.sleep(PAUSE)
+
+
 def read(log):
     # The last line is empty, or still being written.
     return [json.loads(line) for line in log.read_text().split("\n")[:-1]]
@@ -150,6 +174,8 @@ if __name__ == "__main__":
             sys.exit("client: start it with Tests/Lab/run, on a lab with nodes")
         case ["write", path]:
             write(Path(path))
+        case ["watch", path]:
+            watch(Path(path))
         case ["report", path, *times] if len(times) <= 2:
             report(Path(path), *map(float, times))
         case ["lost", path, *times] if len(times) <= 2:

@@ -41,7 +41,7 @@ extension ManagedCluster {
 
 extension ManagedRun {
   /// Looks at the hosts twice: the first answers say which files matter.
-  fileprivate func adoptableHosts() async -> ([AdoptableHost], [RunFailure]) {
+  func adoptableHosts() async -> ([AdoptableHost], [RunFailure]) {
     var failures = await run.connect()
     var hosts: [AdoptableHost] = []
     let first = Dictionary(uniqueKeysWithValues: spec.hosts.map { ($0.name, AdoptableHost.firstProbes($0)) })

@@ -9,8 +9,8 @@ struct ExplanationSubject {
 
   /// Every code that Quorate reports has an entry in one of these; a test compares them with the sources.
   static let all = [
-    configuration, yaml, beginnings, commands, hosts, work, etcd, members, controlPlane, certificates, snapshots,
-    upgrades, diagnoses, plugins, programs, downloads,
+    configuration, yaml, beginnings, commands, hosts, work, etcd, members, controlPlane, migration, certificates,
+    snapshots, upgrades, diagnoses, plugins, programs, downloads,
   ]
 
   /// Makes a subject.

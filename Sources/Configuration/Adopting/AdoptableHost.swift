@@ -13,7 +13,7 @@ public struct AdoptableHost: Sendable {
   let kubeadm: Version?
   let manifest: String?
   /// Whether its member is kubeadm's own, on a control-plane node.
-  let isStacked: Bool
+  package let isStacked: Bool
   /// The cluster that Quorate knows it by; nil: it has no record.
   let record: MemberRecord?
   /// What the second look saw.

@@ -12,6 +12,9 @@ package struct ControlPlaneEdit: Sendable {
   /// Begins without nodes.
   package init(of spec: ClusterSpec) { self.spec = spec }
 
+  /// Begins with nodes whose names and addresses are known.
+  package init(adding nodes: [HostSpec], to spec: ClusterSpec) { (self.nodes, self.spec) = (nodes, spec) }
+
   /// Adds a node. It keeps its host name, unless that is taken or cannot be a name here.
   ///
   /// - Parameter endpoint: Where it was logged in to.

@@ -49,6 +49,7 @@ package enum FindingCode: String, Sendable, CaseIterable {
   case caForeign = "ca.foreign"
   case caRotation = "ca.rotation"
   case caKeyAstray = "ca.key-astray"
+  case caKeyMissing = "ca.key-missing"
   case caExpired = "ca.expired"
   case caUnreadable = "ca.unreadable"
   case rotationMisplaced = "rotation.misplaced"
@@ -71,6 +72,7 @@ package enum FindingCode: String, Sendable, CaseIterable {
   case etcdMembersUnknown = "etcd.members-unknown"
   case etcdSnapshotFailed = "etcd.snapshot-failed"
   case membersDowntime = "members.downtime"
+  case membersVoterDown = "members.voter-down"
   case gateClosed = "gate.closed"
   case runLocked = "run.locked"
   case issuerPending = "issuer.pending"
@@ -137,6 +139,7 @@ package enum FindingCode: String, Sendable, CaseIterable {
     case .caForeign: .authority(.foreign)
     case .caRotation: .authority(.rotating)
     case .caKeyAstray: .authority(.keyAstray)
+    case .caKeyMissing: .authority(.other)
     case .caExpired: .authority(.expired)
     case .caUnreadable: .authority(.unreadable)
     case .rotationMisplaced: .misplacedAuthority
@@ -153,6 +156,7 @@ package enum FindingCode: String, Sendable, CaseIterable {
     case .etcdMembersUnknown: .etcd(.membersUnknown)
     case .etcdSnapshotFailed: .etcd(.noSnapshot)
     case .membersDowntime: .downtime
+    case .membersVoterDown: .other
     case .gateClosed: .gate
     case .runLocked: .lock
     case .issuerPending: .pendingCertificate

@@ -30,7 +30,8 @@ extension ClusterAssessment {
         .besidesRestore(observed.restore(host.layout))
         .besidesCauses(lost)
     }
-    return identity.apartFindings(settings.spec)
+    let reserved = Reservation(on: settings.spec.hosts, survey.observed).map { [$0.finding(.warning)] } ?? []
+    return reserved + identity.apartFindings(settings.spec)
       + findings.filter { $0.isOfMember && $0.severity != .note } + diskWarnings(survey)
   }
 

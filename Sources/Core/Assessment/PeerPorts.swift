@@ -26,6 +26,16 @@ struct PeerPorts {
     return await closed(links.filter { seen[$0.to.name]?.listens(on: $0.to.peerEndpoint) == true })
   }
 
+  /// The client ports of hosts that are closed to nodes, before these hosts' members start.
+  func closedClientPorts(of hosts: [HostSpec], to nodes: [HostSpec]) async -> [Finding] {
+    let links = hosts.flatMap { host in
+      var listener = host
+      listener.ports.peer = host.ports.client
+      return nodes.map { Link(from: $0, to: listener) }
+    }
+    return await closed(links, between: "from the control-plane nodes to the members")
+  }
+
   private func links(of names: Set<String>) -> [Link] {
     let hosts = assessment.settings.spec.hosts.filter { assessment.sessions[$0.name] != nil }
     return hosts.flatMap { from in
@@ -36,7 +46,9 @@ struct PeerPorts {
   }
 
   /// A link must fail twice: a packet may be lost, and a member may be restarting.
-  private func closed(_ links: [Link]) async -> [Finding] {
+  private func closed(_ links: [Link], between ends: String = "between all members, in both directions") async
+    -> [Finding]
+  {
     let first = await faults(links)
     let faults = await faults(links.filter { first[$0] != nil })
     return assessment.settings.spec.hosts.compactMap { host in
@@ -50,8 +62,8 @@ struct PeerPorts {
         .error, code: .hostPeerPort, host: host.name,
         what: "\(host.name) cannot reach \(peers.joined(separator: " or "))",
         why: own.map { "\($0.to.peerEndpoint) \(faults[$0] ?? "")" }.joined(separator: "; "),
-        fix: "allow TCP port \(ports.map { "\($0)" }.joined(separator: " and ")) between all members, in both "
-          + "directions (security group, firewall), then run the same command again")
+        fix: "allow TCP port \(ports.map { "\($0)" }.joined(separator: " and ")) \(ends) "
+          + "(security group, firewall), then run the same command again")
     }
   }
 

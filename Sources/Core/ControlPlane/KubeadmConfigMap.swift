@@ -11,6 +11,10 @@ struct KubeadmConfigMap: Sendable, Hashable {
     case unavailable(String)
   }
 
+  /// The `ClusterConfiguration`.
+  let text: String
+  /// Whether `apiServer.extraArgs` names the endpoints, whatever `etcd` says.
+  let isOverridden: Bool
   /// `etcd.external.endpoints`.
   let endpoints: [String]
   /// Why changing them would not be enough, or cannot be done; nil: Quorate can keep them.
@@ -18,16 +22,23 @@ struct KubeadmConfigMap: Sendable, Hashable {
 
   /// Reads the `ClusterConfiguration`.
   init(_ text: String) {
+    self.text = text
     let configuration = ManifestYAML(text)
     endpoints = configuration["etcd"]?["external"]?["endpoints"]?.elements.compactMap(\.text) ?? []
     // A mapping up to v1beta3, a list of names and values since.
     let extra = configuration["apiServer"]?["extraArgs"]
-    let isOverridden =
+    isOverridden =
       extra?["etcd-servers"] != nil || extra?.elements.contains { $0["name"]?.text == "etcd-servers" } == true
     obstacle =
       endpoints.isEmpty
       ? "it has no etcd.external.endpoints"
       : isOverridden ? "apiServer.extraArgs has etcd-servers there, which overrides etcd.external.endpoints" : nil
+  }
+
+  /// The lines of the key `etcd`; empty if there is no such key.
+  var etcdSection: String {
+    let lines = text.split(separator: "\n").drop { !$0.hasPrefix("etcd:") }
+    return (lines.prefix(1) + lines.dropFirst().prefix { $0.hasPrefix(" ") }).joined(separator: "\n")
   }
 
   /// Reads the API server's answer.

@@ -46,6 +46,16 @@ struct NodeScript {
       "set etcd.external.endpoints in the ConfigMap kubeadm-config")
   }
 
+  /// Replaces the key `etcd` in that ConfigMap.
+  ///
+  /// - Parameters:
+  ///   - section: Its lines, as ``KubeadmConfigMap/etcdSection`` has them.
+  ///   - meaning: What they name, for the plan.
+  func configure(section: String, meaning: String) -> HostCommand {
+    command(
+      "section", [Base64.encode(Array(section.utf8))], seconds: 240, "name \(meaning) in the ConfigMap kubeadm-config")
+  }
+
   /// Stops the programs that keep etcd's old data in memory.
   var stop: HostCommand { command("stop", [], seconds: 240, "stop the control plane") }
 

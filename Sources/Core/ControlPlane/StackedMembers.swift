@@ -19,7 +19,7 @@ package struct StackedMembers {
         why:
           "kubeadm manages that member, and the API server there reaches no other; a change by Quorate would cut it off",
         fix: "leave its members, certificates and upgrades to kubeadm; quorate status, quorate health and "
-          + "quorate snapshot save work as it is")
+          + "quorate snapshot save work as it is. To move it to hosts of its own: quorate migrate --help")
     }
   }
 

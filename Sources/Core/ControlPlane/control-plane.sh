@@ -176,12 +176,20 @@ rewrite='
   { print }
   END { exit !found }'
 
-# SERVERS: writes the endpoints into the ConfigMap, unless somebody else changes it meanwhile. $said says why not.
+# Replaces the key "etcd" in a ClusterConfiguration with the lines in $section.
+replace='
+  /^[^ #]/ { within = /^etcd:/ }
+  within && !found { print ENVIRON["section"]; found = 1 }
+  !within { print }
+  END { if (!found) print ENVIRON["section"] }'
+
+# PROGRAM [SERVERS]: changes the ConfigMap with one of these programs, unless somebody else changes it meanwhile. $said says
+# why not.
 configure() {
   fetch -n kube-system get configmap kubeadm-config \
     -o 'jsonpath={.metadata.resourceVersion}{"\n"}{.data.ClusterConfiguration}' || return 1
   version=${said%%"$nl"*} old=${said#*"$nl"}
-  new=$(printf '%s\n' "$old" | awk -v list="$1" "$rewrite") || { said="it has no etcd.external.endpoints" && return 1; }
+  new=$(printf '%s\n' "$old" | awk -v list="${2-}" "$1") || { said="it has no etcd.external.endpoints" && return 1; }
   [ "$new" != "$old" ] || return 0
   said=$({
     printf 'metadata: {resourceVersion: "%s"}\ndata:\n  ClusterConfiguration: |\n' "$version"
@@ -256,10 +264,19 @@ restart) # always|unless-ready must|try [SERVERS]: restarts the static pod, and 
   ;;
 configure) # must|try SERVERS: the ConfigMap kubeadm-config
   await_ready 120 && for attempt in 1 2 3; do
-    ! configure "$2" || exit 0
+    ! configure "$rewrite" "$2" || exit 0
     sleep 1
   done
   [ "$1" = try ] || die "$said"
+  ;;
+section) # BASE64: all that the same ConfigMap says about etcd
+  section=$(printf %s "$1" | base64 -d) || exit 1
+  export section
+  await_ready 120 && for attempt in 1 2 3; do
+    ! configure "$replace" || exit 0
+    sleep 1
+  done
+  die "$said"
   ;;
 stop) # never fails: etcd's members are stopped at the same time and must come back, whatever a kubelet does
   moved=

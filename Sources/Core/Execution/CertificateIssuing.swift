@@ -223,7 +223,7 @@ struct CertificateIssuing {
     case .operatorFile(""):
       let first = plan.spec.hosts.first
       throw RunFailure(
-        host: first?.name, code: "ca.key-missing", what: "the CA's key is not on \(first?.name ?? "the first host")",
+        host: first?.name, code: .caKeyMissing, what: "the CA's key is not on \(first?.name ?? "the first host")",
         why: "certificates must be issued, and only the CA's key can sign them",
         fix: "put it at \(first?.layout.authorityKey ?? ""), or set ca.key to its file")
     case .operatorFile(let path):
@@ -239,7 +239,7 @@ struct CertificateIssuing {
       guard case .files(let found)? = answer.replies.first, let content = found[path]?.content
       else {
         throw RunFailure(
-          host: name, code: "ca.key-missing", what: "cannot read the CA's key on \(name)",
+          host: name, code: .caKeyMissing, what: "cannot read the CA's key on \(name)",
           why: "\(path) is not readable",
           fix: "check the file, and that the login can become root")
       }

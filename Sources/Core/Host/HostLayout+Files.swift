@@ -20,6 +20,8 @@ extension HostLayout {
   /// The files above, which come and go with the verbs that write them.
   var notes: [String] { [rollRecord, rollLog, owedCommands, upkeepRecord, upkeepSwitch] }
 
+  /// The file that says which verb has begun work on the cluster and not finished it (``Reservation``).
+  var reservation: String { quorateFolder + "/reserved.json" }
   /// Where a stage's files are kept before they are renamed into place.
   func stagingFolder(of stage: Stage.ID) -> String { quorateFolder + "/staged-" + stage.rawValue }
 }

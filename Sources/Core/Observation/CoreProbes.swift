@@ -46,6 +46,7 @@ enum CoreProbes {
       .folder(path: layout.dataFolder),
       .file(path: layout.pauseRecord, limit: 256), .file(path: layout.removalRecord, limit: Probe.fileLimit),
       .file(path: layout.rollRecord, limit: 256), .file(path: layout.owedCommands, limit: Probe.fileLimit),
+      .file(path: layout.reservation, limit: Probe.fileLimit),
     ]
     probes += layout.notes.map { .file(path: $0, limit: 0) }
     // Below a root other than `/`, a host's member runs as the user who made the folders.

@@ -10,6 +10,8 @@ package struct OperationTraits: Sendable, Hashable {
   package var pointsControlPlane = false
   /// Whether its plans may have steps on control-plane nodes.
   var changesControlPlane: Bool { includesControlPlane || pointsControlPlane }
+  /// Whether it judges the control-plane nodes itself, and may change kubeadm's own members among the run's other hosts.
+  var handlesStackedMembers = false
   /// Whether members may come and go by it.
   package var changesMembers = false
   /// Whether hosts without a running member get what they lack, if the run has a source of programs.

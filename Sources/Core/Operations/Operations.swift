@@ -4,7 +4,7 @@ enum Operations {
     Apply.self, MoveLeader.self, ResetRequest.self, RenewalRequest.self, RotationRequest.self, AddMembers.self,
     RemoveMembers.self, ReplaceMember.self, RebuildRequest.self, Defragment.self, DisarmAlarms.self,
     RestoreRequest.self, UndoRestore.self, UpgradeRequest.self, PauseMember.self, ResumeMember.self,
-    RestoreObjects.self, Roll.self,
+    RestoreObjects.self, Roll.self, Migrate.self,
   ]
 }
 

@@ -168,7 +168,7 @@ extension PlanInput {
     else { return [] }
     return [
       Finding(
-        .error, code: "ca.key-missing", what: "the CA's key was not found",
+        .error, code: .caKeyMissing, what: "the CA's key was not found",
         why: "a new host needs certificates, and only that key can sign them; it was kept on the first host",
         fix:
           "put it at \(first.layout.authorityKey) on \(first.name), or set ca.key to its file; if it is lost, create a "

@@ -143,7 +143,7 @@ struct PlanPreparation {
         membership, moves)
       findings += membership?.findings ?? []
     }
-    findings = StackedMembers(spec.hosts + settings.otherHosts, survey.observed).replacing(
+    findings = StackedMembers(settings.protectedHosts(from: traits), survey.observed).replacing(
       findings.sparingData(on: spec.hosts, survey.observed))
     // A plan for some of the hosts would be a plan for another cluster.
     if !failures.isEmpty || !moved.isEmpty && !traits.goesHostByHost { hosts = [] }
@@ -304,5 +304,12 @@ struct PlanPreparation {
     var all = observed
     all.answers.byKey.merge(try seen.get().answers.byKey) { first, _ in first }
     return all
+  }
+}
+
+extension RunSettings {
+  /// The hosts on which a verb must leave kubeadm's own members alone.
+  func protectedHosts(from traits: OperationTraits) -> [HostSpec] {
+    spec.hosts + (traits.handlesStackedMembers ? [] : otherHosts)
   }
 }

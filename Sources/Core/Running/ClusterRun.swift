@@ -183,8 +183,9 @@ public actor ClusterRun {
       }
     }
     StartedMembers(input: input, traits: request.traits).settle(&plan)
-    StackedMembers(settings.spec.hosts + settings.otherHosts, survey.observed).protect(from: &plan)
-    if let plane = survey.controlPlane { plan.include(plane) }
+    StackedMembers(settings.protectedHosts(from: request.traits), survey.observed).protect(from: &plan)
+    Reservation(on: settings.spec.hosts, survey.observed)?.protect(from: &plan)
+    if let plane = survey.controlPlane, !request.traits.handlesStackedMembers { plan.include(plane) }
     if !plan.isRefused {
       plan.findings += await PeerPorts(assessment: assessment).closed(beforeStarting: plan.newMembers)
       plan.findings += await assessment.differingData(beforeRestartsOf: plan, input.observation)

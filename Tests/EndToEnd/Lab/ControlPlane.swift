@@ -38,8 +38,10 @@ final class ControlPlane: Sendable {
   }
 
   /// Makes one whose nodes have their own etcd.
-  static func stacked(of someone: Operator, encrypted: Bool = false) async throws -> ControlPlane {
-    try await ControlPlane(["--stacked"], encrypted: encrypted, of: someone)
+  static func stacked(
+    of someone: Operator, on nodes: [LabHost] = Lab.nodes, encrypted: Bool = false
+  ) async throws -> ControlPlane {
+    try await ControlPlane(["--stacked"] + nodes.map(\.name), encrypted: encrypted, of: someone)
   }
 
   /// Runs kubectl in the operator's folder, with a node that is ready. If it fails, the test fails; for its status,

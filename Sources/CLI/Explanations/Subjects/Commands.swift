@@ -128,6 +128,11 @@ extension ExplanationSubject {
       on. Nothing was changed.
       fix: Run the command again and answer. A script gives `--yes`, or the cluster's name if data is lost.
 
+      run.reserved
+      A command that takes several runs, such as a migration, has begun and is not finished. The cluster differs from
+      its configuration on purpose, so other commands do not change it. They still look at it and back it up.
+      fix: Finish that command, or undo it, as the message says.
+
       run.slot-empty
       A step needs a key or certificate that an earlier stage of the same run should have made.
       fix: Make a new plan with `quorate plan`, then carry that one out.
@@ -194,6 +199,10 @@ extension ExplanationSubject {
       usage.host
       An option or argument names a host that the configuration does not have.
       fix: Correct the name. The error lists the hosts that there are.
+
+      usage.migrate
+      The new hosts of a migration are too few, or are not those of its configuration or its record.
+      fix: Name three, five or seven hosts. To continue a migration, name none.
 
       usage.no-root
       An argument names a host that is not in the configuration, and the transport is `local`: each host is a folder

@@ -54,7 +54,7 @@ extension ExplanationSubject {
 
       host.kubernetes-node
       The host is a node of a Kubernetes cluster. Its kubelet is in use, and Quorate would have to take it over. If it
-      runs kubeadm's own (stacked) etcd, Quorate only looks at that and backs it up.
+      runs kubeadm's own (stacked) etcd, Quorate looks at that, backs it up, and can migrate it to other hosts.
       fix: Check the host's address, or use another host. Resetting a node deletes the data of any etcd on it.
 
       host.no-client-pair

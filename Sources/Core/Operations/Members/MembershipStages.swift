@@ -34,7 +34,7 @@ struct MembershipStages {
       let host = part.host.host.name
       if let since = part.host.pausedSince { return .pauseInTheWay(host, since: since) }
       return Finding(
-        .error, code: "members.voter-down", host: host,
+        .error, code: .membersVoterDown, host: host,
         what: "\(host) is not serving, and etcd cannot add a member until it is",
         why: facts.observation[host]?.health.reason ?? "every voter must be connected when a member is added",
         // Without a quorum what this member has may be all that is left.

@@ -186,7 +186,7 @@ struct RenewalPlanner {
     else { return [] }
     return [
       Finding(
-        .error, code: "ca.key-missing", host: first.name,
+        .error, code: .caKeyMissing, host: first.name,
         what: "the CA's key is on \(first.name), and cannot be read there now",
         why: "certificates are due on other hosts, and only that key can sign them",
         fix: "bring the host back, or set ca.key to a copy of the key")

@@ -46,7 +46,7 @@ struct RotationPlanner {
     {
       findings.append(
         Finding(
-          .error, code: "ca.key-missing", what: "the rotation cannot be undone: the old CA's key is missing",
+          .error, code: .caKeyMissing, what: "the rotation cannot be undone: the old CA's key is missing",
           why: "certificates were issued by the new CA, and only the old CA's key could issue the old ones again",
           fix: rotation.newKey == nil ? Self.neitherKeyFix : "finish the rotation: quorate certs rotate-ca"))
     }
@@ -312,7 +312,7 @@ struct RotationPlanner {
     if !request.undoes, rotation.new != nil, rotation.newKey == nil, rotation.isUnderWay, issues {
       findings.append(
         Finding(
-          .error, code: "ca.key-missing", what: "the new CA's key is not there",
+          .error, code: .caKeyMissing, what: "the new CA's key is not there",
           why: "without it nothing more can be issued",
           fix: rotation.oldKey == nil && input.spec.authority.keyAt == .firstHost
             ? Self.neitherKeyFix : "undo the rotation: quorate certs rotate-ca --undo"))

@@ -7,13 +7,7 @@ extension ControlPlane {
     guard ready.count == 1, let node = ready.first, names.contains(node.host.name), unknownAPIServers().isEmpty else {
       return []
     }
-    return [
-      Finding(
-        .warning, code: "control-plane.downtime", host: node.host.name,
-        what:
-          "the API of Kubernetes is away for some seconds at each restart of the kube-apiserver on \(node.host.name)",
-        why: "no other control-plane node is known to be ready; pods keep running meanwhile")
-    ]
+    return [.apiDowntime(on: node.host.name)]
   }
 
   /// That the gate will stop a plan at a member on which an API server depends.
@@ -62,6 +56,16 @@ extension ControlPlane {
       found.append(finding)
     }
     return found
+  }
+}
+
+extension Finding {
+  /// That the only API server that is ready is restarted.
+  static func apiDowntime(on node: String) -> Finding {
+    Finding(
+      .warning, code: "control-plane.downtime", host: node,
+      what: "the API of Kubernetes is away for some seconds at each restart of the kube-apiserver on \(node)",
+      why: "no other control-plane node is known to be ready; pods keep running meanwhile")
   }
 }
 

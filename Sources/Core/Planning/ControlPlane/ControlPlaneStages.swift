@@ -48,16 +48,9 @@ struct ControlPlaneStages {
 
   private func stage(_ id: Stage.ID, _ updates: [NodeUpdate]) -> Stage? {
     guard !updates.isEmpty else { return nil }
-    var stage = Stage(id: id, after: [], rollout: .oneAtATime(gate: gate), hosts: [])
+    var stage = Stage(id: id, after: [], rollout: .oneAtATime(gate: .sparingMembers), hosts: [])
     stage.add(updates)
     return stage
-  }
-
-  /// No member is stopped for it.
-  private var gate: GateRule {
-    var gate = GateRule(acceptsDowntime: true)
-    (gate.disturbs, gate.mindsLearners) = (false, false)
-    return gate
   }
 
   private func firstStage(_ updates: [NodeUpdate], as id: Stage.ID) -> Stage? {
@@ -75,7 +68,7 @@ struct ControlPlaneStages {
     }
     let place = (last ?? node).host
     let step = Step.execute(NodeScript(place).configure(endpoints, mustSucceed: reading != .later))
-    stage = stage ?? Stage(id: id, after: [], rollout: .oneAtATime(gate: gate), hosts: [])
+    stage = stage ?? Stage(id: id, after: [], rollout: .oneAtATime(gate: .sparingMembers), hosts: [])
     if let index = stage?.hosts.firstIndex(where: { $0.host == place.name }) {
       stage?.hosts[index].steps.append(step)
     } else {
@@ -189,5 +182,14 @@ extension NodeUpdate {
     guard let own = input.nodes.first(where: { $0.node == node.host }), node.trust != .unknown else { return }
     if node.trust != .cluster { trust(input.authority) }
     if node.pairFault != nil, !input.authority.isKeyMissing { renewal = NodeRenewal(of: own) }
+  }
+}
+
+extension GateRule {
+  /// The gate of steps for which no member is stopped.
+  static var sparingMembers: GateRule {
+    var gate = GateRule(acceptsDowntime: true)
+    (gate.disturbs, gate.mindsLearners) = (false, false)
+    return gate
   }
 }

@@ -1,0 +1,227 @@
+import Foundation
+import Testing
+
+extension OnTheLab {
+  /// From kubeadm's own etcd to the lab's hosts, under a real control plane. Its client and kubeadm are the judges.
+  @Suite(
+    .long, .needsNodes,
+    .enabled(if: Lab.all.count >= 4 && Lab.nodes.count == 3 && !Lab.isBare, "Tests/Lab/up --hosts 4 --nodes 3"))
+  struct KubernetesMigration {
+    @Test func `Three nodes with 250 MB move in two minutes, and neither a write nor an event is lost`() async throws {
+      let site = try await MigrationSite(nodes: 3)
+      _ = try await site.etcdctl(
+        "for n in $(seq 250); do head -c 750000 /dev/urandom | base64 -w 0 | etcdctl put /filling/$n; done")
+      let watcher = try Program(
+        [Lab.verb("run"), "python3", Lab.verb("client.py"), "watch", "watched.log"], in: site.someone.folder,
+        environment: Lab.variables)
+      defer { watcher.signal(SIGKILL) }
+      try #require(await watcher.wrote("watching"))
+      let names = ["get", "configmaps", "-l", "lab=client", "-o", "jsonpath={.items[*].metadata.name}"]
+      func written() async throws -> Set<Substring> {
+        Set(try await Lab.run([Lab.verb("run"), "kubectl"] + names).split(separator: " "))
+      }
+      let earlier = try await written()
+
+      var seconds = 0.0
+      let account = try await site.plane.during("migrate three nodes") {
+        let began = Date()
+        try await site.succeed(site.command)
+        seconds = Date().timeIntervalSince(began)
+      }
+      #expect(account.failed == 0, "\(account.errors)")
+      #expect(seconds <= 120)
+
+      let due = try await written().subtracting(earlier)
+      try await site.expectExternal()
+      let watched = Set(try site.someone.read("watched.log").split(separator: "\n"))
+      #expect(due.count > 100 && due.subtracting(watched).isEmpty, "\(due.subtracting(watched).count) were missed")
+      try await site.expectKubeadmWorks()
+    }
+
+    @Test func `One node moves as the page says, its API is away once, and another node can join`() async throws {
+      let site = try await MigrationSite(nodes: 1)
+      let before = try await site.kubeadmsWork()
+      try await site.someone.follow(.operation("migrate", 1), replacing: site.examples)
+      try await site.expectStacked(as: before)
+
+      try #require(try await site.someone.run("rm", "cluster.yaml").status == 0)
+      var said = ""
+      let account = try await site.plane.during("migrate one node") {
+        said = try await site.someone.follow(.operation("migrate"), replacing: site.examples).everything
+      }
+      #expect(said.contains("two voters"), "\(said)")
+      // The client tries ten writes a second, so a second outage would show as more failures than one gap has.
+      #expect(account.longestGap <= 15 && Double(account.failed) <= account.longestGap * 10 + 1, "\(account)")
+      try await site.expectExternal()
+      try await site.expectKubeadmWorks()
+
+      let second = Lab.nodes[1]
+      try await site.succeed(["export", "certs", "--to-hosts", second.address])
+      try await Lab.call("control-plane", "--join", second.name)
+      try await second.shell("test ! -e \(MigrationSite.manifests)/etcd.yaml")
+      #expect(try await site.plane.kubectl("get", "--raw", "/readyz", on: second) == "ok")
+      try await site.succeed(["plan", "--detailed-exit-code"])
+    }
+
+    @Test(arguments: [1, 3])
+    func `Each phase can be undone, other verbs are refused meanwhile, and a colleague finishes`(nodes: Int)
+      async throws
+    {
+      let site = try await MigrationSite(nodes: nodes)
+      let before = try await site.kubeadmsWork()
+      for phase in ["save", "join", "switch"] {
+        try await site.succeed(site.command + ["--until", phase])
+        let apply = try await site.run(["apply", "--yes"])
+        #expect(apply.status == 1 && apply.errorOutput.contains("quorate migrate --undo"), "\(apply.everything)")
+        try await site.succeed(["migrate", "--undo", "--yes"])
+        try await site.expectStacked(as: before)
+        for host in Lab.hosts { try await host.shell("! pidof etcd && ! find /etc/kubernetes -name '*.key' | grep .") }
+      }
+
+      let killed = try await site.start(reaching: "update")
+      killed.signal(SIGKILL)
+      _ = await killed.ended()
+      let late = try await site.run(["migrate", "--undo", "--yes"])
+      #expect(late.status == 1 && late.errorOutput.contains("can no longer be undone"), "\(late.everything)")
+
+      let colleague = try Operator(at: .lab)
+      try await MigrationSite.prepare(colleague)
+      let finished = try await Program.unlocked {
+        try await colleague.start(["migrate", "--from", "ubuntu@\(site.nodes[nodes - 1].address)", "--yes"]).ended()
+      }
+      try #require(finished.status == 0, "\(finished.everything)")
+      try await site.expectExternal()
+    }
+
+    @Test(arguments: [1, 3], 0..<3)
+    func `Killed five times at random, the same command still finishes`(nodes: Int, round: Int) async throws {
+      let site = try await MigrationSite(nodes: nodes)
+      // Each delay ends before the next of these stages can be over.
+      for (stage, longest) in [("saving", 3), ("joining", 12), ("control-plane", 4), ("leaving", 3), ("update", 3)] {
+        let killed = try await site.start(reaching: stage)
+        let delay = Int.random(in: 0..<longest * 1000)
+        try await Task.sleep(for: .milliseconds(delay))
+        killed.signal(SIGKILL)
+        let ending = await killed.ended()
+        print("round \(round): killed \(delay) ms after \(stage) began")
+        try #require(ending.status == 128 + SIGKILL, "\(ending.everything)")
+      }
+      try await site.succeed(site.command)
+      try await site.expectExternal()
+      if nodes > 1 { #expect(try await site.plane.client.account().failed == 0) }
+    }
+
+    @Test(arguments: ["saving", "joining", "control-plane"])
+    func `A new host dies before the stacked members leave, and the migration is undone without it`(stage: String)
+      async throws
+    {
+      let site = try await MigrationSite(nodes: 3)
+      let before = try await site.kubeadmsWork()
+      let run = try await site.start(reaching: stage, on: stage == "joining" ? "infra1" : nil)
+      try await Lab.call("power-cut", Lab.hosts[1].name)
+      let ending = await run.ended()
+      #expect(ending.status != 0, "\(ending.everything)")
+      try await site.succeed(["migrate", "--undo", "--yes"])
+      try await site.expectStacked(as: before)
+      #expect(try await site.plane.client.account().failed == 0)
+
+      // Back again, the host disturbs nobody, and gives up its keys.
+      try await Lab.call("boot", Lab.hosts[1].name)
+      try await site.succeed(["migrate", "--undo", "--yes"])
+      try await Lab.hosts[1].shell("! pidof etcd")
+      try await site.expectStacked(as: before)
+    }
+
+    @Test func `A new host dies while the stacked members leave, and another one takes its place`() async throws {
+      let site = try await MigrationSite(nodes: 3)
+      let run = try await site.start(reaching: "leaving")
+      try await Lab.call("power-cut", Lab.hosts[0].name)
+      let ending = await run.ended()
+      #expect(ending.status != 0, "\(ending.everything)")
+
+      // It was the first host, with the CA's key.
+      let text = try site.someone.read("cluster.yaml").replacing("name: infra0", with: "name: infra3")
+      try site.someone.write(text.replacing(Lab.hosts[0].address, with: Lab.all[3].address), to: "cluster.yaml")
+      try await site.succeed(["migrate", "--yes"])
+      try await site.expectExternal(on: [Lab.all[3], Lab.hosts[1], Lab.hosts[2]])
+    }
+
+    @Test func `The second of two voters dies, and the stacked member goes on alone with every write`() async throws {
+      let site = try await MigrationSite(nodes: 1)
+      let before = try await site.kubeadmsWork()
+      let run = try await site.start(reaching: "joining", on: "infra1")
+      try await Lab.call("power-cut", Lab.hosts[0].name)
+      run.signal(SIGKILL)
+      _ = await run.ended()
+      _ = try await site.etcdctl("! etcdctl --command-timeout 5s put /without-a-quorum x")
+
+      let refused = try await site.run(site.command)
+      #expect(refused.status != 0 && refused.errorOutput.contains("quorate migrate --undo"), "\(refused.everything)")
+      let undone = try await site.succeed(["migrate", "--undo", "--yes"])
+      #expect(undone.errorOutput.contains("goes on alone"), "\(undone.everything)")
+      try await site.expectStacked(as: before)
+      try await site.nodes[0].shell("test -s /var/lib/etcd-before-rescue/member/snap/db")
+
+      // The host comes back as a voter of a cluster that has gone on without it.
+      try await Lab.call("boot", Lab.hosts[0].name)
+      try await site.succeed(["migrate", "--undo", "--yes"])
+      try await site.succeed(site.command)
+      try await site.expectExternal()
+    }
+
+    @Test func `What cannot be done safely is refused before any change`() async throws {
+      let site = try await MigrationSite(nodes: 1)
+      let (node, host) = (site.nodes[0], Lab.hosts[1])
+      let (key, patches) = ("/etc/kubernetes/pki/etcd/ca.key", "/etc/kubernetes/patches")
+      let peer = "INPUT -s \(node.address) -p tcp --dport 2380 -j DROP"
+      let client = peer.replacing("2380", with: "2379")
+      let member = "etcdctl member update $(etcdctl member list | cut -d , -f 1) --peer-urls"
+      let before = try await site.kubeadmsWork()
+
+      func expectRefusal(saying words: String) async throws {
+        let ending = try await site.run(site.command)
+        #expect(ending.status == 1 && ending.errorOutput.contains(words), "\(words): \(ending.everything)")
+        #expect(ending.errorOutput.contains("fix: "), "\(ending.everything)")
+        for machine in Lab.hosts + [node] { try await machine.shell("test ! -e /etc/kubernetes/quorate") }
+      }
+      let faults: [(on: LabHost, make: String, mend: String, words: String)] = [
+        (host, "iptables -A \(peer)", "iptables -D \(peer)", "cannot reach infra1 on 2380"),
+        (host, "iptables -A \(client)", "iptables -D \(client)", "cannot reach infra1 on 2379"),
+        (node, "mv \(key) /root", "mv /root/ca.key \(key)", "no node has the key"),
+        (
+          node, "mkdir \(patches); echo '- --etcd-servers=x' >\(patches)/kube-apiserver.yaml", "rm -r \(patches)",
+          "names etcd's endpoints"
+        ),
+        // It waits for its configuration, and so does nothing.
+        (
+          node, "mkfifo /root/wait; systemd-run --unit=busy kubeadm upgrade plan --config /root/wait",
+          "systemctl stop busy", "kubeadm upgrade runs"
+        ),
+      ]
+      for fault in faults {
+        try await fault.on.shell(fault.make)
+        try await expectRefusal(saying: fault.words)
+        try await fault.on.shell(fault.mend)
+      }
+      _ = try await site.etcdctl("\(member)=https://127.0.0.1:2380")
+      try await expectRefusal(saying: "https://127.0.0.1:2380")
+      _ = try await site.etcdctl("\(member)=https://\(node.address):2380")
+      try await site.expectStacked(as: before)
+
+      try await node.shell("kill -STOP $(pidof etcd)")
+      try await expectRefusal(saying: "no member returned the member list")
+    }
+  }
+}
+
+extension MigrationSite {
+  /// Expects that kubeadm can still check its certificates and upgrade, and keeps the new endpoints when it does.
+  fileprivate func expectKubeadmWorks() async throws {
+    let expiry = try await nodes[0].shell("kubeadm certs check-expiration 2>&1")
+    #expect(!expiry.contains("MISSING") && !expiry.contains("etcd-server"), "\(expiry)")
+    // The lab has one release, no registry, and no pod network for kubeadm's trial job.
+    try await nodes[0].shell(
+      "kubeadm upgrade apply \(Lab.kubernetes) --yes --force --skip-phases=addon --ignore-preflight-errors=all")
+    try await expectExternal()
+  }
+}
