@@ -85,15 +85,12 @@ enum PluginConformance {
     return found
   }
 
-  /// Reports files that the plugin wants without a probe for them: there would be nothing to compare them with. Core
-  /// itself asks for `kubeadmcfg.yaml`.
+  /// Reports files that the plugin wants, and whose probe asks for no content: there would be nothing to compare them
+  /// with. Core itself asks for `kubeadmcfg.yaml`, and for files that have no probe.
   static func violations(unasked files: [DesiredFile], probes: [Probe], of host: HostSpec) -> [String] {
     files.compactMap { file in
-      let isAsked = probes.contains { probe in
-        if case .file(file.path, let limit) = probe { return limit > 0 }
-        return false
-      }
-      return isAsked || file.path == host.layout.kubeadmConfiguration
+      let limits = probes.compactMap { if case .file(file.path, let limit) = $0 { limit } else { nil } }
+      return limits.max() != 0 || file.path == host.layout.kubeadmConfiguration
         ? nil : "wants to write \(file.path) and did not ask what is there"
     }
   }

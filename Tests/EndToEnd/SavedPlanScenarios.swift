@@ -17,4 +17,20 @@ import Testing
       for member in 0..<3 { #expect(try laptop.process(member) == nil) }
     }
   }
+
+  @Test(.long) func `A saved plan is judged by what it promised, although this version wants more`() async throws {
+    try await Laptop.scenario(members: 1) { laptop in
+      let someone = laptop.someone
+      try await laptop.found()
+      let flag = "spec:\n  etcd: {extraArgs: {snapshot-count: 5000}}\n"
+      try someone.write(try someone.read("cluster.yaml").replacing("spec:\n", with: flag), to: "cluster.yaml")
+      try #require(try await someone.quorate("plan", "--out", "saved.plan", "--accept-downtime").status == 0)
+      // The host as an older version had it, whose plan left that script alone too.
+      try Data(contentsOf: Repository.folder.appending(path: "Tests/Released/host/supervise.sh"))
+        .write(to: URL(filePath: laptop.quorateFolder(0) + "/supervise.sh"))
+      let apply = try await someone.quorate("apply", "--plan", "saved.plan", "--yes", "--accept-downtime")
+      #expect(apply.status == 0 && apply.errorOutput.contains("`quorate apply` has more to do"), "\(apply.everything)")
+      #expect(try await someone.quorate("plan").output.contains("supervise.sh"))
+    }
+  }
 }

@@ -34,7 +34,7 @@ struct ApplyCommand: ChangingCommand {
       let given = configuration.reference
       let folder = ThisMachine.absolute(given.file).split(separator: "/").dropLast().map { "/" + $0 }.joined()
       let saved = try SavedPlan.read(path).movedIfGone(to: folder)
-      try saved.checkIsMade(from: given)
+      try saved.checkIsMade(from: configuration.namedReference)
       if let planned = saved.configuration { console.names(planned.seen(from: ThisMachine.workingFolder)) }
       let cluster = try ManagedCluster(
         execution.noBackup ? saved.withoutSnapshot : saved, finder: PluginOptions([]).finder())

@@ -5,14 +5,26 @@ internal import Synchronization
 
 /// Which cluster a command is about.
 struct ConfigurationOptions: ParsableArguments {
-  @Option(name: [.customShort("f"), .long], help: "The configuration file.")
-  var file = ConfigurationFile.defaultName
+  /// A path, which tells the default from the same name typed out.
+  private struct File: ExpressibleByArgument {
+    var given: String?
+    var defaultValueDescription: String { ConfigurationFile.defaultName }
+
+    init() {}
+    init(argument: String) { given = argument }
+  }
+
+  @Option(
+    name: [.customShort("f"), .customLong("file")], help: ArgumentHelp("The configuration file.", valueName: "file"))
+  private var path = File()
 
   @Option(name: [.customShort("e"), .long], help: "The environment in the file to apply.")
   var environment: String?
 
   // Not the group itself: in a debug build, the parser checks a group within a group 25 times for each command.
   @Option(name: .long, help: PluginOptions.help) var pluginDir: [String] = []
+
+  var file: String { path.given ?? ConfigurationFile.defaultName }
 
   /// Where outside plugins are looked for.
   var plugins: PluginOptions { PluginOptions(pluginDir) }
@@ -43,7 +55,12 @@ struct ConfigurationOptions: ParsableArguments {
   }
 
   /// Whether an option asks for a configuration, so that there must be one.
-  var isNamed: Bool { file != ConfigurationFile.defaultName || environment != nil }
+  var isNamed: Bool { path.given != nil || environment != nil }
+
+  /// The reference, with a full path if the user has named the file.
+  var namedReference: ConfigurationReference {
+    path.given == ConfigurationFile.defaultName ? reference.absolute : reference
+  }
 
   /// What names the same configuration to another command.
   var arguments: String { reference.arguments }

@@ -23,14 +23,14 @@ struct ProblemReport {
     }
   }
 
-  /// Failures with one cause as one, such as a key that no host accepts.
-  private static func merged(_ failures: [RunFailure]) -> [RunFailure] {
-    var groups: [[RunFailure]] = []
-    for failure in failures {
+  /// Faults with one cause as one, such as a key that no host accepts.
+  private static func merged<Fault: HostFault>(_ faults: [Fault]) -> [Fault] {
+    var groups: [[Fault]] = []
+    for fault in faults {
       let same = groups.firstIndex {
-        ($0[0].code, $0[0].cause, $0[0].fix) == (failure.code, failure.cause, failure.fix)
+        fault.mayBeMerged && ($0[0].code, $0[0].fix) == (fault.code, fault.fix) && $0[0].cause == fault.cause
       }
-      if let same, !failure.why.isEmpty { groups[same].append(failure) } else { groups.append([failure]) }
+      if let same { groups[same].append(fault) } else { groups.append([fault]) }
     }
     return groups.map { group in
       var first = group[0]
@@ -80,7 +80,7 @@ struct ProblemReport {
     }
     var groups: [(first: Finding, hosts: [String])] = []
     var indices: [Finding: Int] = [:]
-    for finding in findings {
+    for finding in Self.merged(findings) {
       var key = finding
       (key.host, key.position) = (nil, nil)
       if let host = finding.host, let index = indices[key] {
@@ -120,9 +120,31 @@ struct ProblemReport {
   }
 }
 
-extension RunFailure {
-  /// Why it failed, without the host's name.
-  fileprivate var cause: String { host.map { why.replacing($0, with: "") } ?? why }
+/// What failures and findings have in common.
+private protocol HostFault {
+  var host: String? { get }
+  var code: String { get }
+  var what: String { get set }
+  var why: String { get }
+  var fix: String { get }
+  /// Whether one with the same cause says enough.
+  var mayBeMerged: Bool { get }
+}
+
+extension HostFault {
+  /// Why it failed, without the host's name, and without the address that follows the name in ``what``.
+  fileprivate var cause: String {
+    let address = what.firstMatch(of: /\(\[?(\S+?)\]?(?::\d+)?\)$/).map { String($0.output.1) }
+    return [address, host].compactMap(\.self).reduce(why) { $0.replacing($1, with: "") }
+  }
+}
+
+extension RunFailure: HostFault {
+  fileprivate var mayBeMerged: Bool { !why.isEmpty }
+}
+
+extension Finding: HostFault {
+  fileprivate var mayBeMerged: Bool { isOfConnection && !why.isEmpty }
 }
 
 extension Finding {

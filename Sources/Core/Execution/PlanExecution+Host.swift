@@ -51,7 +51,8 @@ extension PlanExecution {
           failure.code = FindingCode.operatorNotBegun.rawValue
         }
         settings.report(.hostFailed(stage, host: host.host, why: failure.why))
-        if needsUndo { await undo(host, stage, &failure) }
+        // If only the user's commands are left, the work is done and stays.
+        if needsUndo, !host.segments[index...].allSatisfy(\.isCommand) { await undo(host, stage, &failure) }
         return .failure(failure)
       }
     }

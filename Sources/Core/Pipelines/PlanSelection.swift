@@ -88,10 +88,7 @@ private struct StageChooser {
       let after = steps(selected.afterEach, at: turn.host)
       var chosen = turn
       chosen.steps = steps(selected.beforeEach, at: turn.host) + turn.steps + after
-      // A host that leaves may be gone, and has no later turn.
-      if !after.isEmpty, plan.spec.hosts.contains(where: { $0.name == turn.host }) {
-        chosen.owes = [entry(.afterEach, selected)]
-      }
+      if !after.isEmpty { chosen.owes = [entry(.afterEach, selected)] }
       return chosen
     }
     if !selected.after.isEmpty { chosen.owes = entry(.after, selected) }
@@ -117,21 +114,34 @@ private struct StageChooser {
     if stages.count > count { stages[stages.count - 1].settles = entry(.after, selected) }
   }
 
-  /// Adds `afterEach` for the hosts that are owed it, and have no turn in the stage now.
+  /// Adds `afterEach` for the hosts that are owed it, unless the stage begins with their turn. Otherwise a second member
+  /// could be drained while the first one still is.
   private mutating func addOwedTurns(of selected: SelectedStage) {
     let entry = entry(.afterEach, selected)
-    let working = plan.stages.filter { $0.id == selected.id }.flatMap(\.hosts).map(\.host)
+    let working = plan.stages.filter { $0.id == selected.id }
+      .flatMap { $0.hosts.prefix($0.rollout == .together ? .max : 1) }.map(\.host)
     let owing = owed.hosts(with: entry).subtracting(working)
-    for name in plan.spec.hosts.map(\.name) where owing.contains(name) && selection.hosts?.contains(name) != false {
+    for name in owing.subtracting(plan.hosts.map(\.name)).sorted() {
+      findings.append(
+        Finding(
+          .warning, code: "pipeline.owed",
+          what: "`afterEach` of the stage \(selected.id.rawValue) has not run for \(HostWords.printable(name))",
+          why: "that host has left the cluster and the configuration since",
+          fix: "do it by hand, then delete its line from the file `owed` in the first host's /etc/kubernetes/quorate"))
+    }
+    for name in plan.hosts.map(\.name) where owing.contains(name) && selection.hosts?.contains(name) != false {
       if !stages.contains(where: { $0.id == .owed }) {
         var gate = GateRule()
         gate.disturbs = false
         stages.append(Stage(id: .owed, after: stages.map(\.id), rollout: .oneAtATime(gate: gate), hosts: []))
         barrier = [.owed]
       }
-      var turn = HostSteps(host: name, steps: steps(selected.afterEach, at: name))
-      turn.owes = [entry]
-      if let index = stages.firstIndex(where: { $0.id == .owed }) { stages[index].hosts.append(turn) }
+      guard let index = stages.firstIndex(where: { $0.id == .owed }) else { continue }
+      // A host has one turn in a stage.
+      var turn = stages[index].hosts.first { $0.host == name } ?? HostSteps(host: name, steps: [])
+      turn.steps += steps(selected.afterEach, at: name)
+      turn.owes = (turn.owes ?? []) + [entry]
+      stages[index].hosts = stages[index].hosts.filter { $0.host != name } + [turn]
     }
   }
 
@@ -210,20 +220,27 @@ extension Pipeline {
   fileprivate func covering(_ planned: [Stage.ID]) -> Pipeline {
     var rest = planned[...]
     var all: [Part] = []
+    let named = parts.compactMap { part -> SelectedStage? in if case .stage(let own) = part { own } else { nil } }
     func take(_ count: Int = .max) {
-      all += rest.prefix(count).map { .stage(SelectedStage($0)) }
+      all += rest.prefix(count).map { id in .stage(named.first { $0.id == id } ?? SelectedStage(id)) }
       rest = rest.dropFirst(count)
     }
-    let last = parts.lastIndex { if case .stage = $0 { true } else { false } }
-    for (index, part) in parts.enumerated() {
-      if case .stage(let named) = part {
-        let later = goal.stages.drop { $0 != named.id }
-        take(rest.prefix { rest.contains(named.id) ? $0 != named.id : !later.contains($0) }.count)
-        if rest.first == named.id { rest.removeFirst() }
+    for part in parts {
+      guard case .stage(let stage) = part else {
+        if part == .health { take() }
+        all.append(part)
+        continue
       }
-      if part == .health { take() }
-      all.append(part)
-      if index == last { take() }
+      // The plan's order counts, even if it is not the goal's.
+      if let index = rest.firstIndex(of: stage.id) {
+        take(index - rest.startIndex + 1)
+      } else if !planned.contains(stage.id) {
+        let later = goal.stages.drop { $0 != stage.id }
+        take(rest.prefix { !later.contains($0) }.count)
+        // It may be owed commands.
+        all.append(part)
+      }
+      if stage.id == named.last?.id { take() }
     }
     take()
     return Pipeline(name: name, goal: goal, parts: all)

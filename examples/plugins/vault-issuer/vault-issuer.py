@@ -22,7 +22,6 @@ from concurrent.futures import ThreadPoolExecutor
 
 from cryptography import x509
 from cryptography.exceptions import InvalidSignature
-from cryptography.hazmat.primitives.serialization import Encoding
 from cryptography.x509.oid import ExtensionOID, NameOID
 
 # What is under `with:` in the configuration, and `opener`, which asks the server.
@@ -32,12 +31,14 @@ settings = {}
 class Refusal(Exception):
     """Why something cannot be done, what the user can do about it, and whether it may work a little later."""
 
-    def __init__(self, why, fix="", setting=None, retryable=False):
+    def __init__(self, why, fix="", setting=None, retryable=False, status=None):
         super().__init__(why)
         self.why = why
         self.fix = fix
         self.setting = setting
         self.retryable = retryable
+        # The server's HTTP status, if it is the one that refuses.
+        self.status = status
 
 
 # ---- The server ----
@@ -55,21 +56,25 @@ def connect():
     return urllib.request.build_opener(urllib.request.ProxyHandler({}), urllib.request.HTTPSHandler(context=tls))
 
 
-def ask(path, message=None):
+def mounted(path):
+    """A path of the PKI."""
+    return urllib.parse.quote(settings["mount"].strip("/") + "/" + path)
+
+
+def ask(path, message=None, needs_token=True):
     """What the server answers."""
-    path = urllib.parse.quote(settings["mount"].strip("/")) + "/" + path
     request = urllib.request.Request(
         settings["url"].rstrip("/") + "/v1/" + path,
         data=None if message is None else json.dumps(message).encode(),
         headers={} if message is None else {"Content-Type": "application/json"})
-    if message is not None:
+    if needs_token:
         # It does not follow a redirect, which may lead anywhere.
         request.add_unredirected_header("X-Vault-Token", settings["token"])
     try:
         with settings["opener"].open(request, timeout=30) as reply:
             return reply.read().decode()
     except urllib.error.HTTPError as fault:
-        raise refused(path, fault, needs_token=message is not None) from None
+        raise refused(path, fault, needs_token) from None
     except (OSError, http.client.HTTPException) as fault:
         reason = getattr(fault, "reason", fault)
         why = "the server cannot be reached: " + str(reason)
@@ -88,12 +93,32 @@ def refused(path, fault, needs_token):
         said = ""
     why = "the server answers " + path + " with HTTP status " + str(fault.code) + (": " + said if said else "")
     if fault.code == 403 and needs_token:
-        # A refused request has no fix of its own, so the reason says it.
-        return Refusal(why + " (the token has expired, or its policy does not allow `update` there)", setting="token")
+        fix = "get a new token if this one has expired. Its policy must allow `update` on that path"
+        return Refusal(why, fix, "token", status=403)
     if fault.code in (403, 404):
         # Anyone may read the CA, but a path where nothing is mounted is forbidden too.
-        return Refusal(why, "check that the PKI is mounted at `" + settings["mount"] + "`", "mount")
-    return Refusal(why, retryable=fault.code >= 500)
+        return Refusal(why, "check that the PKI is mounted at `" + settings["mount"] + "`", "mount", status=fault.code)
+    return Refusal(why, retryable=fault.code >= 500, status=fault.code)
+
+
+def check_roles():
+    """Refuses a role that does not exist, or that the token may not use. Without a valid token nothing can be checked."""
+    try:
+        ask("auth/token/lookup-self")
+    except Refusal as refusal:
+        if refusal.status == 403:
+            return
+        raise
+    for setting in ("memberRole", "clientRole"):
+        try:
+            # Nothing is signed: the server finds the role first, and then misses the signing request.
+            ask(mounted("sign/" + settings[setting]), {})
+        except Refusal as refusal:
+            if refusal.status not in (400, 403):
+                raise
+            if refusal.status == 403 or "unknown role" in refusal.why:
+                fix = "name a role that exists, and that the token's policy allows `update` for"
+                raise Refusal(refusal.why, fix, setting) from None
 
 
 def sign(asked):
@@ -103,7 +128,7 @@ def sign(asked):
     check(asked)
     end = datetime.datetime.fromtimestamp(asked["notAfter"], datetime.timezone.utc)
     role = settings["memberRole"] if profile["isServer"] else settings["clientRole"]
-    reply = ask("sign/" + urllib.parse.quote(role), {
+    reply = ask(mounted("sign/" + role), {
         "csr": asked["csr"], "not_after": end.strftime("%Y-%m-%dT%H:%M:%SZ"),
         # Else the common name becomes a DNS name too, also of a client.
         "exclude_cn_from_sans": True})
@@ -150,29 +175,27 @@ def configure(message, secrets):
     return {}
 
 
-def authority(message, _secrets):
-    """Which CA is issued from: the server's, which must be the cluster's."""
-    certificate = ask("ca/pem").strip() + "\n"
+def authority(_message, _secrets):
+    """Which CA is issued from: the server's. Quorate compares it with the cluster's. Plans ask this too, so it works
+    with a token that has expired."""
+    certificate = ask(mounted("ca/pem"), needs_token=False).strip() + "\n"
     if certificate == "\n":
         raise Refusal(
             "the server has no CA at `" + settings["mount"] + "`",
             "make one: `vault write " + settings["mount"] + "/root/generate/internal common_name=etcd-ca …`", "mount")
-    existing = message.get("existing")
-    if existing is None:
-        return {"isNew": False, "authority": {"certificate": certificate}}
-    ours, theirs = (x509.load_pem_x509_certificate(text.encode()) for text in (existing["certificate"], certificate))
-    if ours.public_bytes(Encoding.DER) != theirs.public_bytes(Encoding.DER):
-        raise Refusal("the server signs with another CA than the cluster's", "name the server's by ca.certificate", "mount")
-    return {"isNew": False, "authority": {"certificate": existing["certificate"]}}
+    check_roles()
+    return {"isNew": False, "authority": {"certificate": certificate}}
 
 
 def issue(message, _secrets):
-    """Each request is answered by itself."""
+    """Each request is answered by itself, but a token that is refused fails them all."""
     replies = []
     for asked in message["requests"]:
         try:
             replies.append({"id": asked["id"], "issued": sign(asked)})
         except Refusal as refusal:
+            if refusal.status == 403:
+                raise
             replies.append({"id": asked["id"], "refused": {"why": refusal.why, "retryable": refusal.retryable}})
     return {"replies": replies}
 

@@ -149,7 +149,7 @@ struct RenewalPlanner {
       var finding = finding
       finding.severity = .warning
       finding.fix =
-        finding.isOfConnection || finding.fix.isEmpty
+        finding.subject == .connection(.unreachable) || finding.fix.isEmpty
         ? "its certificates stay as they are; run quorate certs renew again when it is back"
         : "\(finding.fix); its certificates stay as they are until quorate certs renew is run again"
       return finding

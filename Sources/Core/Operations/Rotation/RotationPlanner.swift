@@ -42,7 +42,7 @@ struct RotationPlanner {
     findings += input.controlPlane?.downtime(restarting: restarted) ?? []
     add(settle(rotation) ?? deleteOldKey(rotation), .trustNew)
     if request.undoes, input.hosts.contains(where: { host in host.pairs.contains { !$0.renewal.isEmpty } }),
-      rotation.oldKey == nil
+      input.spec.authority.keyAt == .firstHost, rotation.oldKey == nil
     {
       findings.append(
         Finding(
