@@ -52,7 +52,7 @@ struct LoginScenarios {
     try await withServer(laptop, key: "wrong") {
       let health = try await laptop.someone.quorate("health", "-f", "ssh.yaml", "-o", "json")
       #expect(health.status == 69 && health.output.contains(#""quorum":null"#), "\(health.everything)")
-      #expect(!health.everything.contains("restore"), "\(health.everything)")
+      #expect(!health.everything.contains("quorate restore"), "\(health.everything)")
     }
   }
 

@@ -44,7 +44,8 @@ import Testing
 
   @Test(arguments: [(["status", "--nosuch"], "usage.arguments"), (["nosuch"], "usage.unknown-command")])
   func `A usage error is printed as JSON too`(_ arguments: [String], _ code: String) async throws {
-    let wrong = try await Operator(at: .here).start(arguments + ["--output", "json"]).ended()
+    let someone = try Operator(at: .here)
+    let wrong = try await someone.start(arguments + ["--output", "json"]).ended()
     #expect(wrong.status == 64)
     #expect(try first("diagnostic", in: wrong.output)["code"] as? String == code)
   }
