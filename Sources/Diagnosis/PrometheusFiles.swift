@@ -22,8 +22,14 @@ public struct PrometheusFiles: Sendable {
         code: "export.other-file", what: "\(path) is not overwritten", why: "it was not exported for this cluster",
         fix: "name another folder with --to")
     }
-    if !own.exists(folder) { try own.makeFolder(folder, mode: 0o755) }
-    try own.replaceTogether(zip(files, paths).map { (SecretBytes(Array($0.text.utf8)), $1, 0o644) })
+    do {
+      if !own.exists(folder) { try own.makeFolder(folder, mode: 0o755) }
+      try own.replaceTogether(zip(files, paths).map { (SecretBytes(Array($0.text.utf8)), $1, 0o644) })
+    } catch {
+      var failure = error
+      failure.fix = "name a folder that you may write to with --to; the one above it must exist"
+      throw failure
+    }
     return paths
   }
 
@@ -173,13 +179,13 @@ public struct PrometheusFiles: Sendable {
                 expr: '\(condition)'
                 for: \(alert.wait)
                 labels: {severity: \(alert.isCritical ? "critical" : "warning")}
-                annotations: {summary: \(quoted("etcd \(spec.name) {{ $labels.host }}: \(alert.summary)"))}
+                annotations: {summary: \(quoted("etcd \(spec.name){{ with $labels.host }}, {{ . }}{{ end }}: \(alert.summary)"))}
 
         """
     }
     return mark + "groups:\n"
       + [("etcd", Self.etcdAlerts), ("quorate", ownAlerts)].map { name, alerts in
-        "  - name: \(name)-\(spec.name)\n    rules:\n" + alerts.map(rule).joined()
+        "  - name: \(name)-\(spec.name)\n    interval: 15s\n    rules:\n" + alerts.map(rule).joined()
       }.joined()
   }
 }

@@ -132,6 +132,14 @@ import Testing
     #expect(spec.extraArguments == [EtcdArgument(name: "log-level", value: "debug")])
   }
 
+  @Test func `Metrics on the network add each host's address to its listeners`() throws {
+    let spec = try #require(load(document("etcd: {metrics: network}")).spec)
+    for host in spec.hosts {
+      let urls = "http://127.0.0.1:2381,http://\(host.address):2381"
+      #expect(host.extraArguments == [EtcdArgument(name: "listen-metrics-urls", value: urls)])
+    }
+  }
+
   @Test func `Paths of a CA start from the file's folder or from home`() throws {
     let text = document("ca: {keyAt: operator, certificate: ./pki/../ca.crt, key: ~/ca.key, validity: 9000h}")
     let spec = try #require(

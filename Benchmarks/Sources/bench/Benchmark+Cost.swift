@@ -2,7 +2,7 @@
 extension Benchmark {
   /// The cases with a database of this size, in megabytes.
   static func withDatabase(of size: Int) -> [Benchmark] {
-    [restore(size), looking(size), snapshotSave(size), defrag(size)]
+    [restore(size), looking(size), snapshotSave(size), snapshotUsage(size), defrag(size)]
   }
 
   static let restart = Benchmark(
@@ -78,6 +78,16 @@ extension Benchmark {
         Figure(title: "the member's processor time, quorate / etcdctl", unit: "") {
           ratio($0("quorate", "member"), $0("etcdctl", "member"))
         },
+      ])
+  }
+
+  private static func snapshotUsage(_ size: Int) -> Benchmark {
+    Benchmark(
+      name: "snapshot-usage-\(size)", title: "what fills a snapshot of \(size) MB",
+      series: ["usage", "status"].map { Series(title: "quorate snapshot \($0)", series: $0, metric: "wall") },
+      figures: [
+        Figure(title: "usage / status", unit: "", limit: 2) { ratio($0("usage", "wall"), $0("status", "wall")) },
+        Figure(title: "peak memory", unit: "MB", digits: 0, limit: 300) { $0("usage", "memory") },
       ])
   }
 

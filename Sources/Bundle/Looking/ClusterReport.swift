@@ -116,7 +116,16 @@ extension ManagedCluster {
         var unasked = MemberTrouble()
         unasked.isUnasked = true
         let health = ClusterHealth(seen, trouble: Dictionary(uniqueKeysWithValues: missing.map { ($0.name, unasked) }))
-        show(seen.members.map { member($0, health, survey, at: ThisMachine.moment()) }, health)
+        // Asking the service managers why members are down would take too long, so the record of a pause must do.
+        let paused = spec.hosts.filter {
+          survey.observed[$0.name]?.answers.file($0.layout.pauseRecord).kind == .regular
+        }
+        let members = seen.members.map { own in
+          var member = self.member(own, health, survey, at: ThisMachine.moment())
+          member.isPaused = own.status == nil && paused.contains { $0.name == own.host }
+          return member
+        }
+        show(members, health)
         // A cancellation ends the loop.
         try? await Task.sleep(until: next)
       }

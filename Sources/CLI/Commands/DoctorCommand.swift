@@ -93,7 +93,11 @@ struct DoctorCommand: AsyncParsableCommand {
     }
     let name = hosts.isEmpty ? cluster : "on " + diagnosis.members.map(\.name).joined(separator: ", ")
     let page = DiagnosisPage(diagnosis, cluster: name, runs: runs)
-    try OperatorFiles().replace(SecretBytes(Array(page.text.utf8)), at: path, mode: 0o644)
+    do { try OperatorFiles().replace(SecretBytes(Array(page.text.utf8)), at: path, mode: 0o644) } catch {
+      var failure = error
+      failure.fix = "give --html a file in a folder that exists, and that you may write to"
+      throw failure
+    }
     console.progress("Wrote \(path).")
   }
 }

@@ -73,20 +73,21 @@ struct SnapshotUsageCommand: AsyncParsableCommand {
   }
 
   private func showTables(_ usage: SnapshotUsage, _ lists: [(String, [SnapshotUsage.Share])], _ console: Console) {
-    console.result("The database has \(usage.fileBytes.bytesText):")
+    console.result("The database has \(usage.fileBytes.shareText):")
     Table(rows: [
-      ["live", usage.total.liveBytes.bytesText, "\(usage.total.keys) keys with their values"],
-      ["history", usage.total.historyBytes.bytesText, "earlier values; a compaction drops them"],
-      ["free", usage.freeBytes.bytesText, "unused pages and overhead; a defragmentation frees most"],
+      [
+        "live", usage.total.liveBytes.shareText,
+        "\(usage.total.keys) \(usage.total.keys == 1 ? "key with its value" : "keys with their values")",
+      ],
+      ["history", usage.total.historyBytes.shareText, "earlier values; a compaction drops them"],
+      ["free", usage.freeBytes.shareText, "unused pages and overhead; a defragmentation frees most"],
     ]).show(console)
     let titles = ["by kind", "by namespace", "largest objects", "most rewritten objects"]
     for (title, (_, shares)) in zip(titles, lists) where !shares.isEmpty {
       console.result("")
-      let rows = shares.prefix(top).map {
-        [
-          $0.liveBytes.bytesText, $0.historyBytes.bytesText, "\($0.keys)", "\($0.changes)",
-          HostWords.printable($0.name),
-        ]
+      let rows = shares.prefix(top).map { share in
+        [share.liveBytes, share.historyBytes].map { $0 == 0 ? "-" : $0.shareText }
+          + ["\(share.keys)", "\(share.changes)", HostWords.printable(share.name)]
       }
       Table(rows: [["live", "history", "keys", "versions", console.styled(title, .bold)]] + rows).show(console)
     }

@@ -90,6 +90,9 @@ struct DiagnosisText {
       }
       Table(rows: [["host", "folder", "syncs", "median", "p99", ""]] + rows).show(console)
       console.result("etcd needs 99 % of its syncs to take less than \(DiskTest.limitSeconds.latencyText).")
+      let tried = result.tests.map(\.host) + result.failures.compactMap(\.host)
+      let others = invocation.cluster.spec.hosts.map(\.name).filter { !tried.contains($0) }
+      if !others.isEmpty { console.result("Not tested, because etcd runs there: \(others.joined(separator: ", ")).") }
     }
     invocation.tell([], result.failures)
     try end(isDue: result.tests.contains { !$0.isFastEnough }, result.failures)

@@ -31,8 +31,7 @@ struct MemberBoard {
     let now = ThisMachine.now()
     let rows = members.map { member -> [String] in
       let seen = member.observation
-      let state = seen.health.isHealthy ? "healthy" : member.isReached ? "not healthy" : "unknown"
-      let start = [String(seen.host.prefix(16)), console.styled(state, seen.health.isHealthy ? .green : .red)]
+      let start = [seen.host, console.styled(state(of: member), seen.health.isHealthy ? .green : .red)]
       let earlier = before.removeValue(forKey: seen.host)
       guard let status = seen.status else { return start + Array(repeating: "-", count: 6) }
       before[seen.host] = (status.raftAppliedIndex, now)
@@ -48,10 +47,31 @@ struct MemberBoard {
     let quorum =
       health.isQuorumUnknown == true || health.voters == 0
       ? "quorum unknown" : "quorum \(health.healthyVoters) of \(health.voters): \(health.marginText)"
-    let alarms = Set(health.alarms.map(\.kind.rawValue)).sorted().map { "; alarm \($0)" }.joined()
+    let time = ThisMachine.moment().text.dropFirst(11).prefix(8)
+    let alarms = Set(health.alarms.map(\.kind.rawValue)).sorted().map { console.styled("alarm: \($0)", .red) }
+    return ["\(shortened(cluster, to: 60)) at \(time) UTC"] + table(rows) + [quorum] + alarms
+  }
+
+  private static func state(of member: ClusterReport.Member) -> String {
+    if member.observation.health.isHealthy { return "healthy" }
+    if !member.isReached { return "unknown" }
+    return member.isPaused ? "paused" : member.observation.status == nil ? "no answer" : "not healthy"
+  }
+
+  /// If the table is too wide, it loses its last column, and then the middle of the names.
+  private static func table(_ rows: [[String]]) -> [String] {
     let head = ["member", "health", "role", "term", "revision", "raft/s", "db", "in use"]
-    let title = "\(cluster.prefix(20)) at \(ThisMachine.moment().text.dropFirst(11).prefix(8)) UTC: \(quorum)\(alarms)"
-    return [String(title.prefix(79))]
-      + Table(rows: [head] + rows, optional: 7).lines(within: 79, indent: "").map(\.text)
+    var lines: [String] = []
+    for room in (6...40).reversed() {
+      let rows = rows.map { [shortened($0[0], to: room)] + $0.dropFirst() }
+      lines = Table(rows: [head] + rows, optional: 7).lines(within: 79, indent: "").map(\.text)
+      if lines.allSatisfy({ $0.width <= 79 }) { break }
+    }
+    return lines
+  }
+
+  /// Names of members usually differ at their ends.
+  private static func shortened(_ name: String, to width: Int) -> String {
+    name.count <= width ? name : "\(name.prefix((width - 1) / 2))…\(name.suffix(width / 2))"
   }
 }

@@ -29,11 +29,12 @@ public struct DiagnosisPage {
       <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
       <title>etcd cluster \(cluster): diagnosis</title><style>\(Self.style)</style></head><body>
       <h1>etcd cluster \(cluster)</h1>
-      <p class="faint">Measured by quorate doctor at \(Self.time(watch.now)) UTC. No value from the database is in this file.</p>
+      <p class="faint">Report by quorate doctor, \(Self.time(watch.now)) UTC. It has names of objects, but no values.</p>
       <p class="verdict \(tone)">\(diagnosis.summary)</p>
       \(diagnosis.causes.map(card))
       <h2>Members</h2>\(members)
-      <h2>Disks</h2>\(DiskOperation.allCases.map(charts))
+      <h2>Disks</h2><p class="faint">A bar counts the operations between two times. Red ones are above the limit.</p>
+      \(DiskOperation.allCases.map(charts))
       \(matrix)\(usage)\(timeline)\(unknown)
       </body></html>
 
@@ -53,13 +54,21 @@ public struct DiagnosisPage {
     return "<article class=\"\(severity)\"><h3><b>\(severity)</b>\(cause.headline)</h3><dl>\(rows)</dl></article>"
   }
 
-  private func table(head: [String], _ rows: [[HTML]]) -> HTML {
+  private func table(_ style: String, head: [String], _ rows: [[HTML]]) -> HTML {
     let heads = head.map { name -> HTML in "<th>\(name)</th>" }
-    return "<div class=\"scroll\"><table><tr>\(heads)</tr>\(rows.map { "<tr>\($0)</tr>" })</table></div>"
+    return """
+      <div class="scroll"><table class="\(style)"><thead><tr>\(heads)</tr></thead>\(rows.map { "<tr>\($0)</tr>" })</table></div>
+      """
   }
 
   private var members: HTML {
-    table(head: Diagnosis.Member.columns, diagnosis.members.map { $0.cells.map { "<td>\($0)</td>" } })
+    let columns = Diagnosis.Member.columns
+    let rows = diagnosis.members.map { member -> [HTML] in
+      let tone = diagnosis.causes.first { $0.hosts.contains(member.name) }?.severity.rawValue ?? ""
+      return ["<th class=\"\(tone)\">\(member.name)</th>"]
+        + zip(columns, member.cells).dropFirst().map { "<td data-label=\"\($0)\">\($1)</td>" }
+    }
+    return table("members", head: columns, rows)
   }
 
   private func charts(of operation: DiskOperation) -> HTML {
@@ -67,12 +76,12 @@ public struct DiagnosisPage {
       guard let (times, isRecent) = member.recentOrAllTimes(of: operation) else {
         return "<figure><figcaption>\(member.name) <span>unknown</span></figcaption></figure>"
       }
-      let note = "\(times.mean.latencyText) on average" + (isRecent ? "" : ", since its start")
+      let note = "\(times.mean.latencyText) on average" + (isRecent ? "" : ", since start")
       return """
         <figure><figcaption>\(member.name) <span>\(note)</span></figcaption>\(LatencyChart(times: times, limit: operation.limit).html)</figure>
         """
     }
-    return "<p class=\"faint\">How many \(operation.plural) took how long</p><div class=\"grid\">\(figures)</div>"
+    return "<h3>How long \(operation.plural) took</h3><div class=\"grid\">\(figures)</div>"
   }
 
   private var matrix: HTML {
@@ -88,7 +97,7 @@ public struct DiagnosisPage {
       }
       return ["<th>from \(from.name)</th>"] + cells
     }
-    return "<h2>Round trips between members</h2>\(table(head: [""] + names.map { "to \($0)" }, rows))"
+    return "<h2>Round trips between members</h2>\(table("matrix", head: [""] + names.map { "to \($0)" }, rows))"
   }
 
   private var usage: HTML {
@@ -105,17 +114,18 @@ public struct DiagnosisPage {
       let shares = all.prefix(6)
       let whole = shares.map(\.bytes).max() ?? 0
       let rows = shares.map { share -> HTML in
-        "<tr><td>\(share.name)\(bar(share, of: whole))</td><td class=\"size\">\(note(share))</td></tr>"
+        "<div class=\"share\"><span>\(share.name)</span><span class=\"size\">\(note(share))</span></div>\(bar(share, of: whole))"
       }
-      return shares.isEmpty ? "" : "<div><h3>\(title)</h3><table>\(rows)</table></div>"
+      return shares.isEmpty ? "" : "<div><h3>\(title)</h3>\(rows)</div>"
     }
     return """
       <h2>What fills the database</h2>\(bar(usage.total, of: usage.fileBytes, "whole"))
-      <p><i class="live"></i>live \(usage.total.liveBytes.bytesText) &nbsp; <i class="history"></i>history \
-      \(usage.total.historyBytes.bytesText) &nbsp; <i class="free"></i>free \(usage.freeBytes.bytesText)</p>
-      <div class="grid">\(list("Kinds", usage.kinds) { $0.bytes.bytesText })\(list("Namespaces", usage.namespaces) { $0.bytes.bytesText })</div>
-      <div class="grid">\(list("Largest objects", usage.largest.map(\.withoutHistory)) { $0.liveBytes.bytesText })\
-      \(list("Most rewritten", usage.mostRewritten) { "\($0.changes) versions" })</div>
+      <p class="legend"><span><i class="live"></i>live \(usage.total.liveBytes.shareText)</span>
+      <span><i class="history"></i>history \(usage.total.historyBytes.shareText)</span>
+      <span><i class="free"></i>free \(usage.freeBytes.shareText)</span></p>
+      <div class="grid">\(list("Kinds", usage.kinds) { $0.bytes.shareText })\(list("Namespaces", usage.namespaces) { $0.bytes.shareText })</div>
+      <div class="grid">\(list("Largest objects", usage.largest.map(\.withoutHistory)) { $0.liveBytes.shareText })\
+      \(list("Most rewritten", usage.mostRewritten) { "\($0.changes) versions, \($0.bytes.shareText)" })</div>
       """
   }
 
@@ -130,7 +140,7 @@ public struct DiagnosisPage {
       "<li class=\"\(entry.tone)\"><time>\(Self.time(entry.time))</time>\(entry.text)</li>"
     }
     let none: HTML = "<p class=\"faint\">None in what was read of the logs.</p>"
-    return "<h2>Elections and runs, the latest first</h2>\(items.isEmpty ? none : "<ol>\(items)</ol>")"
+    return "<h2>Elections and Quorate's runs</h2>\(items.isEmpty ? none : "<ol>\(items)</ol>")"
   }
 }
 

@@ -22,7 +22,7 @@ package struct SecurityAudit {
       let paths =
         [layout.pkiFolder, layout.staticPodManifest, patient.dataFolder]
         + Self.pairFlags.compactMap { patient.flags[$0] }
-      let authorities = [patient.flags["trusted-ca-file"], layout.pkiFolder + "/ca.crt"].compactMap(\.self)
+      let authorities = Set([patient.flags["trusted-ca-file"], layout.pkiFolder + "/ca.crt"].compactMap(\.self))
       return (
         patient.host.name,
         [.command(id: "files", HostCommand(["sh", "-c", Self.listingText, "quorate"] + paths, timeoutSeconds: 10))]
@@ -54,9 +54,14 @@ package struct SecurityAudit {
   }
 
   private var flagControls: [SecurityControl] {
-    func has(_ number: String, _ title: String, _ flags: String...) -> SecurityControl {
+    func encrypts(_ number: String, _ title: String, on listener: String, with flags: String...) -> SecurityControl {
       control(number, title) { patient, _, _ in
-        flags.first { (patient.flags[$0] ?? "").isEmpty }.map { (.fail, "--\($0) is not set") } ?? Self.met
+        if let flag = flags.first(where: { (patient.flags[$0] ?? "").isEmpty }) {
+          return (.fail, "--\(flag) is not set")
+        }
+        // With a certificate too, etcd serves an http address in plain text.
+        let isPlain = patient.flags[listener].map { EtcdURL.all(in: $0).contains { !$0.isSecure } } ?? true
+        return isPlain ? (.fail, "--\(listener) has an address without TLS") : Self.met
       }
     }
     func sets(_ number: String, _ title: String, _ flag: String, to wanted: Bool) -> SecurityControl {
@@ -66,16 +71,18 @@ package struct SecurityAudit {
       }
     }
     return [
-      has("2.1", "Clients are served with TLS", "cert-file", "key-file"),
+      encrypts("2.1", "Clients are served with TLS", on: "listen-client-urls", with: "cert-file", "key-file"),
       sets("2.2", "Clients need a certificate", "client-cert-auth", to: true),
       sets("2.3", "No self-signed certificate for clients", "auto-tls", to: false),
-      has("2.4", "Members talk to each other with TLS", "peer-cert-file", "peer-key-file"),
+      encrypts(
+        "2.4", "Members talk to each other with TLS", on: "listen-peer-urls", with: "peer-cert-file", "peer-key-file"),
       sets("2.5", "Members need a certificate", "peer-client-cert-auth", to: true),
       sets("2.6", "No self-signed certificate for members", "peer-auto-tls", to: false),
       control("2.7", "etcd has a CA of its own") { patient, _, answers in
         guard let path = patient.flags["trusted-ca-file"] else { return (.fail, "--trusted-ca-file is not set") }
         let other = patient.host.layout.pkiFolder + "/ca.crt"
-        guard let own = answers?.file(path).text, let kubernetes = answers?.file(other).text else {
+        guard let own = answers?.file(path).text else { return (.unknown, "etcd's CA cannot be read") }
+        guard let kubernetes = answers?.file(other).text, !kubernetes.trimmed.isEmpty else {
           return (.unknown, "Kubernetes' CA is not on the host: compare the two by hand")
         }
         return own.contains(kubernetes.trimmed) ? (.fail, "it trusts Kubernetes' CA, \(other)") : Self.met
@@ -92,9 +99,11 @@ package struct SecurityAudit {
         guard let all, all.contains(where: { $0.path == patient.dataFolder }) else {
           return (.unknown, "its files cannot be read")
         }
-        let wrong = all.filter {
-          isMeant(patient, $0.path) && ($0.mode & ~mode != 0 || owner != nil && $0.owner != owner)
+        let meant = all.filter { isMeant(patient, $0.path) }
+        if meant.isEmpty {
+          return patient.isStaticPod ? (.unknown, "not found in the usual place") : (.exception, "this setup has none")
         }
+        let wrong = meant.filter { $0.mode & ~mode != 0 || owner != nil && $0.owner != owner }
         guard let first = wrong.first else { return Self.met }
         if let why = exception(patient, wrong) { return (.exception, why) }
         let found = owner == nil ? "has mode \(String(first.mode, radix: 8))" : "belongs to \(first.owner)"
@@ -133,11 +142,12 @@ package struct SecurityAudit {
     guard let usage else { return control }
     let all = usage.plainSecrets + usage.encryptedSecrets
     if usage.plainSecrets > 0 {
-      let fix =
-        usage.encryptedSecrets == 0
-        ? "give the kube-apiserver --encryption-provider-config, then rewrite them"
-        : "rewrite them: kubectl get secrets -A -o json | kubectl replace -f -"
-      (control.result, control.details) = (.fail, ["\(usage.plainSecrets) of \(all) are in plain text; \(fix)"])
+      let first = usage.encryptedSecrets == 0 ? "give the kube-apiserver --encryption-provider-config, then " : ""
+      control.result = .fail
+      control.details = [
+        "\(usage.plainSecrets) of \(all) in plain text; \(first)rewrite them:",
+        "kubectl get secrets -A -o json | kubectl replace -f -",
+      ]
     } else {
       (control.result, control.details) = all == 0 ? (.unknown, ["there are no Secrets"]) : (.pass, [])
     }
@@ -147,7 +157,10 @@ package struct SecurityAudit {
   private func control(
     _ number: String, _ title: String, _ check: (Patient, [StoredFile]?, ProbeAnswers?) -> Verdict
   ) -> SecurityControl {
-    let verdicts = members.map { (name: $0.patient.name, verdict: check($0.patient, $0.files, $0.answers)) }
+    let unread: Verdict = (.unknown, "etcd's settings cannot be read")
+    let verdicts = members.map { patient, files, answers in
+      (name: patient.name, verdict: patient.flags.isEmpty ? unread : check(patient, files, answers))
+    }
     let worst = [SecurityControl.Result.fail, .unknown, .exception, .pass].first { result in
       verdicts.contains { $0.verdict.result == result }
     }

@@ -6,7 +6,7 @@ public struct SecurityControl: Sendable, Hashable {
     case pass
     /// It is not.
     case fail
-    /// It is not met, and cannot be in this kind of setup.
+    /// It does not apply to this kind of setup, or cannot be met there.
     case exception
     /// It could not be checked.
     case unknown

@@ -82,7 +82,7 @@ package struct Patient: Sendable {
   /// Why its etcd cannot be checked; nil: it can.
   package var whyUnchecked: RunFailure? {
     guard failure == nil, process == nil else { return failure }
-    return RunFailure(host: name, code: "doctor.no-etcd", what: "no etcd runs on \(name)", why: "it was not checked")
+    return RunFailure(host: name, code: "doctor.no-etcd", what: "\(name) was not checked", why: "no etcd runs there")
   }
 
   /// A flag that is a number of milliseconds, in seconds.

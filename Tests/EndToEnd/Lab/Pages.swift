@@ -21,7 +21,7 @@ extension OnTheLab {
       try await someone.follow(.operation("expired-certificates"))
       try await someone.follow(.operation("pause-a-member"))
       try await someone.follow(.operation("update-all-programs", 1))
-      try await someone.follow(PageBlock("docs/hosts.md"), replacing: ["images.tar": Lab.cache + "/cache/pause.tar"])
+      try await someone.follow(PageBlock("docs/hosts.md", 1), replacing: ["images.tar": Lab.cache + "/cache/pause.tar"])
 
       let objects = ["namespaces/shop", "configmaps/shop/prices", "configmaps/shop/hours", "secrets/shop/till"]
       for object in objects { _ = try await Lab.etcdctl(0, "put /registry/\(object) kept") }

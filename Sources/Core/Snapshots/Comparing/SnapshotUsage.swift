@@ -55,7 +55,7 @@ public struct SnapshotUsage: Sendable, Hashable {
     var merge = try KeyMerge(keys, CollectedKeys(runs: []))
     var (kinds, namespaces): ([String: Share], [String: Share]) = ([:], [:])
     var (key, folder): ([UInt8], ArraySlice<UInt8>) = ([], [])
-    var group = StoredObject.Group(kind: "", namespace: nil)
+    var group = Self.group(of: Array("_".utf8), names)
     var sum = Share(name: "")
     func close() {
       guard sum.changes > 0 else { return }
@@ -64,11 +64,13 @@ public struct SnapshotUsage: Sendable, Hashable {
       sum = Share(name: "")
     }
     while let record = try merge.next(&key)?.before {
-      // Keys come in order, and those of one folder have one kind and namespace.
-      let own = key[...(key.lastIndex(of: UInt8(ascii: "/")) ?? key.count - 1)]
+      // What a restore writes to raise the revision is a revision of no key.
+      if key.isEmpty { continue }
+      // Keys come in order, and those of one folder have one kind and namespace, whatever their names.
+      let own = key.prefix(key.lastIndex(of: UInt8(ascii: "/")).map { $0 + 1 } ?? 0)
       if own != folder {
         close()
-        (folder, group) = (Array(own)[...], Self.group(of: key, names))
+        (folder, group) = (Array(own)[...], Self.group(of: Array(own) + Array("_".utf8), names))
       }
       let live = record.mark == 0 ? Int64(record.bytes) : 0
       let share = Share(
@@ -102,13 +104,15 @@ public struct SnapshotUsage: Sendable, Hashable {
   }
 
   private static func group(of key: [UInt8], _ names: ObjectKeys) -> StoredObject.Group {
-    if let object = key.withUnsafeBytes(names.object) { return object.group }
+    // No kind and namespace of Kubernetes are that long.
+    if key.count < 1000, let object = key.withUnsafeBytes(names.object) { return object.group }
     let end = key.dropFirst().firstIndex(of: UInt8(ascii: "/"))
     return StoredObject.Group(kind: end.map { text(key[...$0]) } ?? "(other keys)", namespace: nil)
   }
 
   private static func name(of key: [UInt8], _ names: ObjectKeys) -> String {
-    key.withUnsafeBytes(names.object).map { "\($0.group.kind) \($0.path)" } ?? text(key[...])
+    guard key.count < 1000, let object = key.withUnsafeBytes(names.object) else { return text(key[...]) }
+    return "\(object.group.kind) \(object.path)"
   }
 
   private static func text(_ bytes: ArraySlice<UInt8>) -> String { String(decoding: bytes.prefix(200), as: UTF8.self) }
