@@ -48,12 +48,9 @@ extension ManagedCluster {
   public func switchUpkeepOn() async throws(ClusterProblem) {
     try await withRun { managed in
       var failures = await managed.run.connect() + managed.run.switchUpkeep(offWith: nil)
-      var record = await managed.run.upkeepState().record
-      if !record.attempts.isEmpty {
-        (record.serial, record.attempts) = (record.serial + 1, [:])
-        failures += try await managed.run.store(record)
-      }
-      try managed.check(failures, now: "upkeep is off again if such a host comes back with its switch")
+      let record = await managed.run.upkeepState().record
+      if !record.attempts.isEmpty { failures += try await managed.run.store(record.forgettingAttempts) }
+      try managed.check(failures, now: "a host that still has the switch turns upkeep off again when it is back")
     }
   }
 }

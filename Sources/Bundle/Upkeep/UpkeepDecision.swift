@@ -17,6 +17,26 @@ struct UpkeepDecision: Sendable {
 
   init(_ policy: UpkeepPolicy, _ facts: UpkeepFacts) {
     (self.policy, self.facts) = (policy, facts)
+    addBackup()
+    let isUrgent = policy.defragmentation.map { addUrgentDefragmentation(by: $0) } ?? false
+    if policy.renews, facts.areCertificatesDue { add(.renew, "certificates are due") }
+    if let rule = policy.defragmentation, !isUrgent { addRoutineDefragmentation(by: rule) }
+    if compacts, isDue(.defrag), policy.backupSeconds != nil, !isDue(.backup) {
+      items.insert(.init(task: .backup, outcome: .due, text: "the history is about to be dropped"), at: 0)
+    }
+  }
+
+  private func isDue(_ task: UpkeepTask) -> Bool { items.contains { $0.task == task && $0.outcome == .due } }
+
+  private mutating func addBackup() {
+    guard facts.areBackupsKnown else {
+      // Pruning by a wrong guess would trade old snapshots for new ones.
+      let last = facts.record.lastUnlistedBackup.flatMap { $0.isFuture(at: facts.now) ? nil : $0 }
+      if policy.backupSeconds.flatMap({ age(of: last, "snapshot", ifOver: $0) }) != nil {
+        add(.backup, "it is unknown how old the last snapshot is")
+      }
+      return
+    }
     let backup = policy.backupSeconds.flatMap { age(of: facts.lastBackup, "snapshot", ifOver: $0) }
     if let backup {
       add(.backup, backup)
@@ -27,9 +47,12 @@ struct UpkeepDecision: Sendable {
     {
       add(.proof, proof)
     }
-    let isUrgent = policy.defragmentation.map { addUrgentDefragmentation(by: $0) } ?? false
-    if policy.renews, facts.areCertificatesDue { add(.renew, "certificates are due") }
-    if let rule = policy.defragmentation, !isUrgent { addRoutineDefragmentation(by: rule) }
+  }
+
+  /// How long ago the last defragmentation ended; nil: so long that it does not matter.
+  private var sinceDefragmentation: Int64? {
+    facts.record.defragmentedAt.map { abs(facts.now.secondsSinceEpoch - $0.secondsSinceEpoch) }
+      .flatMap { $0 < Self.rest ? $0 : nil }
   }
 
   /// Why something is due; nil: it is not. A timer is never exact, so it is due a little early.
@@ -46,24 +69,27 @@ struct UpkeepDecision: Sendable {
       return false
     }
     let state = "the database has \(full.bytes.bytesText), and its quota is \(full.quota.bytesText)"
-    // Another round would restart the members, and free next to nothing.
-    if let after = facts.record.defragmentedBytes, isNear(after, full.quota), full.bytes - after < full.quota / 20,
-      full.bytes - full.bytesInUse < full.quota / 10
-    {
-      troubles.append(
-        Finding(
-          .error, code: "upkeep.full", what: state, why: "it was defragmented, and the data itself fills it",
-          fix: "raise quota-backend-bytes in etcd.extraArgs, or delete what fills it: quorate snapshot usage"))
-      return true
+    func leave(_ why: String, fix: String) {
+      items.append(.init(task: .defrag, outcome: .held, text: "\(state); \(why)"))
+      troubles.append(Finding(.error, code: "upkeep.full", what: state, why: why, fix: fix))
     }
     // Without that, it would be near its quota again soon.
     compacts = isNear(full.bytesInUse / 3 * 4, full.quota)
-    if facts.obstacle == nil, facts.databases.count < 3 {
-      troubles.append(
-        Finding(
-          .error, code: "upkeep.full", what: state,
-          why: "a cluster of one or two members stops while it is defragmented",
-          fix: "choose the moment yourself: quorate defrag --compact --accept-downtime"))
+    // Another round would restart the members, and free next to nothing.
+    let isFutile =
+      sinceDefragmentation != nil && full.bytes - full.bytesInUse < full.quota / 10
+      && facts.record.defragmentedBytes.map { abs(full.bytes - $0) < full.quota / 20 } == true
+    if let obstacle = facts.obstacle {
+      leave(obstacle, fix: "deal with that first: see quorate health. At the quota, etcd takes no writes")
+    } else if isFutile {
+      leave(
+        "it was defragmented, and the data itself fills it",
+        fix: "raise quota-backend-bytes in etcd.extraArgs, and run quorate apply. To see what fills it: "
+          + "quorate snapshot usage")
+    } else if facts.databases.count < 3 {
+      leave(
+        "a cluster of one or two members stops while it is defragmented",
+        fix: "choose the moment yourself: quorate defrag\(compacts ? " --compact" : "") --accept-downtime")
     } else {
       add(.defrag, state)
     }
@@ -76,10 +102,9 @@ struct UpkeepDecision: Sendable {
     }
     guard let sparse else { return }
     let state = "\((sparse.bytes - sparse.bytesInUse).bytesText) of \(sparse.bytes.bytesText) is unused"
-    let since = facts.record.defragmentedAt.map { abs(facts.now.secondsSinceEpoch - $0.secondsSinceEpoch) }
     if let window = rule.window, !window.contains(facts.now) {
       items.append(.init(task: .defrag, outcome: .later, text: "\(state); it waits for \(window)"))
-    } else if let since, since < Self.rest {
+    } else if let since = sinceDefragmentation {
       items.append(.init(task: .defrag, outcome: .later, text: "\(state); the last one was \(since.spanText) ago"))
     } else if facts.obstacle == nil, facts.databases.count < 3 {
       items.append(.init(task: .defrag, outcome: .held, text: "\(state); it would stop a cluster this small"))
@@ -101,10 +126,10 @@ struct UpkeepDecision: Sendable {
       troubles.append(
         Finding(
           .error, code: "upkeep.gave-up",
-          what: "`\(task.name)` has failed \(failed) times in 24 hours, and is not retried",
-          why: "it is due: \(why)",
-          fix: "run quorate \(task == .renew ? "certs renew" : "defrag") to see why. quorate upkeep on resets the count"
-        ))
+          what: "`\(task.name)` has failed \(failed == 1 ? "once" : "\(failed) times") in 24 hours, and is held back",
+          why: why,
+          fix: "see why: quorate \(task == .renew ? "certs renew" : "defrag"). Then reset the count: quorate upkeep on")
+      )
     } else if task.disturbs, items.contains(where: { $0.task.disturbs && $0.outcome == .due }) {
       (item.outcome, item.text) = (.later, "\(why); it is left to the next run")
     }

@@ -6,10 +6,14 @@ struct UpkeepRun {
   private let policy: UpkeepPolicy
   private var record = UpkeepRecord()
   private var snapshot: NewSnapshot?
+  private var areBackupsKnown = true
 
   init(cluster: ManagedCluster, policy: UpkeepPolicy) {
     (self.cluster, self.policy) = (cluster, policy)
     (self.cluster.acceptsDowntime, self.cluster.pipeline, self.cluster.reviewedPlan) = (false, nil, nil)
+    // The snapshot before a compaction would not be encrypted, and a full store would prevent the defragmentation. The
+    // policy takes its own.
+    self.cluster.takesSnapshots = false
     self.cluster.approve = { proposal in
       try proposal.plan.map(Self.checkIsHarmless)
       return try await cluster.approve?(proposal) ?? true
@@ -17,18 +21,26 @@ struct UpkeepRun {
   }
 
   consuming func carryOut() async throws(ClusterProblem) -> UpkeepReport {
-    let state = try await cluster.withRun { managed in
-      // The report below names the hosts that do not answer.
-      _ = await managed.run.connect()
-      return await managed.run.upkeepState()
-    }
+    let state = try await storedState()
     let seen = try await cluster.report(comparing: .none)
-    let certificates = policy.renews && seen.failures.isEmpty ? try await cluster.checkCertificates() : nil
-    var facts = UpkeepFacts(of: cluster.spec, seen, certificates)
+    var facts = UpkeepFacts(of: cluster.spec, seen)
     (record, facts.record, facts.isOff) = (state.record, state.record, state.offNote != nil)
+    areBackupsKnown = facts.areBackupsKnown
     if !state.isComplete { facts.obstacle = facts.obstacle ?? "a host did not say whether upkeep is switched off" }
+    var (certificates, problems): ([CheckedCertificate], [ClusterProblem]) = ([], [])
+    // Backups must not depend on this.
+    do {
+      if policy.renews, seen.failures.isEmpty, seen.backups.isExpected {
+        certificates = try await cluster.checkCertificates().check.certificates
+      }
+    } catch {
+      if error.cause == .interrupted { throw error }
+      problems.append(error)
+    }
+    facts.areCertificatesDue = certificates.contains(where: \.mayBeDue)
+    if facts.areCertificatesDue, facts.obstacle == nil { facts.areCertificatesDue = await !isRenewalIdle() }
     let decision = UpkeepDecision(policy, facts)
-    var report = UpkeepReport(items: decision.items, offNote: state.offNote)
+    var report = UpkeepReport(items: decision.items, offNote: state.offNote, problems: problems)
     for (index, item) in decision.items.enumerated() where item.outcome == .due && !cluster.isDryRun {
       if item.task == .prune && snapshot == nil || item.task == .proof && snapshot == nil && facts.lastBackup == nil {
         (report.items[index].outcome, report.items[index].text) = (.held, "there is no new snapshot")
@@ -44,19 +56,41 @@ struct UpkeepRun {
         report.problems.append(error)
       }
     }
-    report.problems = [trouble(seen, certificates, decision)].compactMap(\.self) + report.problems
+    let isRenewing = decision.items.contains { $0.task == .renew && $0.outcome == .due }
+    let findings = decision.troubles + troubles(of: certificates, isRenewing: isRenewing)
+    report.problems = [trouble(seen, besides: findings)].compactMap(\.self) + report.problems
     return report
   }
 
+  private func storedState() async throws(ClusterProblem) -> (record: UpkeepRecord, offNote: String?, isComplete: Bool)
+  {
+    try await cluster.withRun { managed in
+      // The cluster's report names the hosts that do not answer.
+      _ = await managed.run.connect()
+      return await managed.run.upkeepState()
+    }
+  }
+
+  /// Whether a renewal would change nothing, as when the certificates expire with their CA.
+  private func isRenewalIdle() async -> Bool {
+    var trial = cluster
+    (trial.isDryRun, trial.onEvent) = (true, { _ in })
+    // If it is refused, the renewal itself says why.
+    do { return try await trial.perform(.renew(RenewalRequest())).plan.isEmpty } catch { return false }
+  }
+
+  /// All that is wrong with a CA, and what is critical about other certificates unless they are renewed now.
+  private func troubles(of certificates: [CheckedCertificate], isRenewing: Bool) -> [Finding] {
+    certificates.flatMap { own in
+      own.findings.filter { own.isRenewable ? $0.severity == .error && !isRenewing : $0.severity != .note }
+    }.map(\.asError)
+  }
+
   /// What only a person can mend. A member that is paused is down on purpose.
-  private func trouble(
-    _ seen: ClusterReport, _ certificates: CertificateReport?, _ decision: UpkeepDecision
-  ) -> ClusterProblem? {
-    var findings = seen.findings.filter { $0.severity == .error && $0.subject != .member(.paused) } + decision.troubles
-    for own in certificates?.check.certificates ?? [] where !own.isRenewable && own.level != .right {
-      findings += own.findings.map {
-        Finding(.error, code: $0.code, host: $0.host, what: $0.what, why: $0.why, fix: $0.fix)
-      }
+  private func trouble(_ seen: ClusterReport, besides others: [Finding]) -> ClusterProblem? {
+    var findings = seen.findings.filter { $0.severity == .error && $0.subject != .member(.paused) } + others
+    if !areBackupsKnown, policy.backupSeconds != nil || policy.proofSeconds != nil {
+      findings += seen.backups.state.judged(by: BackupLimits(), at: seen.backups.now).findings.map(\.asError)
     }
     let failures = seen.failures + seen.nodeFailures
     guard !findings.isEmpty || !failures.isEmpty else { return nil }
@@ -84,6 +118,7 @@ struct UpkeepRun {
 
   private mutating func backUp() async throws(ClusterProblem) {
     do { snapshot = try await cluster.saveSnapshot(through: policy.encrypt) } catch {
+      if error.state == .unfinished { await noteUnlistedBackup() }
       // Snapshots that the store did not take wait on this machine, and must not fill its disk.
       if error.state == .unfinished, policy.keep != nil,
         let folder = try? ThisMachine.snapshotFolder(of: cluster.spec.name)
@@ -94,9 +129,24 @@ struct UpkeepRun {
       }
       throw error
     }
+    await noteUnlistedBackup()
+  }
+
+  /// Keeps later runs from taking one snapshot each while the store does not say how old the last one is.
+  private mutating func noteUnlistedBackup() async {
+    guard !areBackupsKnown else { return }
+    do { try await store(record.beginning(.backup, at: ThisMachine.moment())) } catch { cluster.warn(error.findings) }
   }
 
   private mutating func disturb(_ task: UpkeepTask, by request: PlanRequest) async throws(ClusterProblem) {
+    // A backup and a proof can take long.
+    let state = try await storedState()
+    guard state.offNote == nil, state.record == record else {
+      let failure = RunFailure(
+        code: "upkeep.changed", what: "`\(task.name)` is not begun",
+        why: state.offNote == nil ? "another run of upkeep is at work" : "upkeep was switched off in the meantime")
+      throw ClusterProblem([failure], now: "the members were not disturbed", cause: .waiting)
+    }
     var before = record
     try await store(record.beginning(task, at: ThisMachine.moment()))
     do { try await cluster.perform(request) } catch {
@@ -130,5 +180,13 @@ struct UpkeepRun {
     throw RunFailure(
       code: "upkeep.changed", what: "the task is not safe to do unattended",
       why: "a member was paused or has failed in the meantime", fix: "see quorate health")
+  }
+}
+
+extension Finding {
+  fileprivate var asError: Finding {
+    var error = self
+    error.severity = .error
+    return error
   }
 }

@@ -26,11 +26,21 @@ extension UpkeepRecord {
     (attempts[task.name] ?? []).filter { abs(now.secondsSinceEpoch - $0.secondsSinceEpoch) < 86_400 }
   }
 
+  /// When the last snapshot was taken while the store could not be looked at, and so is not known to have arrived.
+  var lastUnlistedBackup: Instant? { attempts[UpkeepTask.backup.name]?.last }
+
   /// The record to store before a task begins, so that a run which is killed counts too.
   func beginning(_ task: UpkeepTask, at now: Instant) -> UpkeepRecord {
     var record = self
     record.serial += 1
     record.attempts[task.name] = failedAttempts(of: task, at: now) + [now]
+    return record
+  }
+
+  /// The record with a full budget.
+  var forgettingAttempts: UpkeepRecord {
+    var record = self
+    (record.serial, record.attempts) = (serial + 1, [:])
     return record
   }
 

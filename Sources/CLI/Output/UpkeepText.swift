@@ -45,7 +45,7 @@ struct UpkeepText {
       if let note = report.offNote {
         console.result(console.completed("Upkeep is off \(note). To switch it on: quorate upkeep on"), hanging: 2)
       }
-      if report.items.isEmpty { console.result("Nothing is due.") }
+      if report.items.isEmpty, report.problems.isEmpty { console.result("Nothing is due.") }
       Table(rows: report.items.map { [$0.task.name, $0.outcome.rawValue, $0.text] }).show(console)
     }
     for problem in report.problems { invocation.report(problem) }

@@ -22,7 +22,7 @@ extension SpecAssembly {
       }
     }
     policy.defragmentation = content["defrag"].object.map { _ in defragmentation(of: content["defrag"]) }
-    for key in ["keep", "encrypt"] where content[key] != .null && content["backupEvery"] == .null {
+    for key in ["keep", "encrypt"] where content[key] != .null && positions["spec.upkeep.backupEvery"] == nil {
       refuse(key, "has no effect", why: "no snapshot is taken", fix: "add `backupEvery: 6h`, or remove it")
     }
     if policy.encrypt != nil, policy.proofSeconds != nil, content["decrypt"] == .null {
