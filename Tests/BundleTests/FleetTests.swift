@@ -106,6 +106,16 @@ import Testing
     #expect(rows[1].reasons.first?.code == "test.no")
   }
 
+  @Test func `Changes go on after a cluster that waits, and after a failure only if asked to`() async throws {
+    let verdicts: [String: ClusterVerdict] = ["due": .due, "locked": .incomplete(.waiting), "down": .broken]
+    let fleet = try fleet(of: ["good", "due", "locked", "down", "last"])
+    func names(keepsGoing: Bool) async -> [String?] {
+      await fleet.change(keepsGoing: keepsGoing) { Report(verdict: verdicts[$0.spec.name] ?? .good) }.map(\.entry.name)
+    }
+    #expect(await names(keepsGoing: false) == ["down", "locked", "due", "good"])
+    #expect(await names(keepsGoing: true) == ["down", "locked", "due", "good", "last"])
+  }
+
   @Test func `No more clusters than the limit are looked at at once, and cancelling starts no others`() async throws {
     var limited = try fleet(of: ["a", "b", "c", "d", "e", "f"])
     limited.parallelism = 3

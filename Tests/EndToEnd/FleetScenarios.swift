@@ -68,7 +68,7 @@ import Testing
     }
   }
 
-  @Test func `Each row says what the single command says, and the worst comes first`() async throws {
+  @Test(.long) func `Each row says what the single command says, and the worst comes first`() async throws {
     try await Laptop.scenario(members: 1) { laptop in
       let (someone, silent) = (laptop.someone, try SilentHost())
       try #require(try await someone.quorate("apply", "--yes").status == 0)

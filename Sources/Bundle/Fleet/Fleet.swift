@@ -118,7 +118,7 @@ public struct Fleet: Sendable {
   /// Changes the clusters, one at a time and in their order.
   ///
   /// - Parameters:
-  ///   - keepsGoing: Whether it continues after a cluster whose verdict is neither good nor due.
+  ///   - keepsGoing: Whether it continues after a cluster that has failed. One that waits for a lock or an issuer has not.
   ///   - change: Works on one cluster.
   /// - Returns: A row for each cluster that had its turn, the worst first.
   public func change<Report: JudgedReport>(
@@ -128,7 +128,8 @@ public struct Fleet: Sendable {
     for entry in entries {
       let row = Row(entry: entry, result: await Self.result(of: entry, change))
       rows.append(row)
-      guard keepsGoing && row.verdict != .incomplete(.interrupted) || [.good, .due].contains(row.verdict) else { break }
+      let hasFailed = ![.good, .due, .incomplete(.waiting)].contains(row.verdict)
+      if hasFailed && !keepsGoing || row.verdict == .incomplete(.interrupted) { break }
     }
     return rows.sorted { $0.verdict.rank < $1.verdict.rank }
   }

@@ -78,7 +78,8 @@ struct FleetCommand: AsyncParsableCommand {
         invocation.cluster.secrets = secrets
         return try await UpkeepText(invocation).runInFleet(isDryRun: dryRun)
       }
-      try finish(rows, of: fleet.entries.count, .upkeep, console, textfile: textfile)
+      try finish(
+        rows, of: fleet.entries.count, .upkeep, console, options: dryRun ? " --dry-run" : "", textfile: textfile)
     }
   }
 

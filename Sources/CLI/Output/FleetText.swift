@@ -86,6 +86,7 @@ struct FleetText<Report: JudgedReport> {
     case .broken: view.words.broken
     case .incomplete(.unreachable): "unreachable"
     case .incomplete(.configuration): "unusable"
+    case .incomplete(.waiting): "waiting"
     case .incomplete: "unknown"
     }
   }

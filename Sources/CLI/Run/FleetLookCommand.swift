@@ -38,26 +38,29 @@ extension FleetLookCommand {
         console.transient("Looked at \(done) of \(FleetText<Report>.count(fleet.entries.count))")
       }
     }
-    try finish(rows, of: fleet.entries.count, view, console, options: options, textfile: textfile)
+    let words = options.compactMap { name, value in value.map { " \(name) \(ShellWord.quoted($0))" } }.joined()
+    try finish(rows, of: fleet.entries.count, view, console, options: words, textfile: textfile)
   }
 
   /// Prints the rows, and writes their metrics.
   ///
-  /// - Parameter count: How many clusters there are. Those without a row were not reached after a failure.
+  /// - Parameters:
+  ///   - count: How many clusters there are. Those without a row were not reached after a failure.
+  ///   - options: Those of the single command, each with a blank before it.
   /// - Throws: The worst exit status, unless all is well.
   func finish<Report>(
     _ rows: [Fleet.Row<Report>], of count: Int, _ view: FleetView<Report>, _ console: Console,
-    options: KeyValuePairs<String, String?> = [:], textfile: String?
+    options: String, textfile: String?
   ) throws {
     let finished = rows.filter { $0.verdict != .incomplete(.interrupted) }
     let text = FleetText(
-      view: view, rows: finished, console: console, pluginFolders: clusters.pluginDir,
-      options: options.compactMap { name, value in value.map { " \(name) \(ShellWord.quoted($0))" } }.joined())
+      view: view, rows: finished, console: console, pluginFolders: clusters.pluginDir, options: options)
     text.showRows()
     var status = rows.first.flatMap { ExitStatus($0.verdict) }
     if case .failure(let problem)? = rows.first?.result, problem.cause == .interrupted {
       let now =
-        "\(count - finished.count) of \(FleetText<Report>.count(count)) not looked at"
+        (problem.state == .unchanged ? "" : "\(rows[0].entry.file): \(problem.now); ")
+        + "\(count - finished.count) of \(FleetText<Report>.count(count)) not looked at"
         + (textfile.map { "; \($0) is unchanged" } ?? "")
       ProblemReport(console: console).report(Diagnostics(failures: problem.diagnostics.flatMap(\.failures), now: now))
       throw console.end(ExitStatus.interrupted.code)
