@@ -5,26 +5,37 @@ extension OnTheLab {
   @Suite struct Upkeep {
     private static let quota = 32 << 20
 
-    /// Each round rewrites 4 MB while upkeep runs, and goes on with small writes until that has ended. No write is retried.
-    /// The history is compacted once, which leaves most of the file unused; after that it only grows.
+    /// Each round rewrites 4 MB while upkeep runs, and goes on with small writes until that has ended. The history is
+    /// compacted once, which leaves most of the file unused; after that it only grows. A write is retried only if etcd
+    /// drops it, as it does while the leadership is transferred.
     private static let rounds = #"""
       quorate=$1 pki=$2 endpoints=$3
       client() {
         ETCDCTL_API=3 etcdctl --endpoints="$endpoints" --dial-timeout=20s --command-timeout=20s --cacert="$pki/ca.crt" \
           --cert="$pki/healthcheck-client.crt" --key="$pki/healthcheck-client.key" "$@"
       }
-      head -c 800000 /dev/zero | tr '\0' x >value
+      write() {
+        for _ in $(seq 10); do
+          said=$(client put "$1" <"$1" 2>&1) && echo "$said" && return
+          [[ $said == *"raft proposal dropped"* ]] || break
+          echo "dropped write"
+          sleep 0.1
+        done
+        echo "failed write: $said"
+      }
+      echo x >small
+      head -c 800000 /dev/zero | tr '\0' x >big
       for round in $(seq 12); do
         "$quorate" upkeep --output json &
-        for _ in 1 2 3 4 5; do client put big <value || echo "failed write"; done
-        while kill -0 $! 2>/dev/null; do client put small x || echo "failed write"; sleep 0.3; done
+        for _ in 1 2 3 4 5; do write big; done
+        while kill -0 $! 2>/dev/null; do write small; sleep 0.3; done
         wait $! || echo "failed upkeep"
         client endpoint status -w fields
         [ "$round" != 3 ] || client compact --physical "$(client get small -w fields | sed -n 's/^"Revision" : //p')"
       done
       """#
 
-    @Test(.long) func `A cluster that fills and fragments stays below its quota, and no write fails`() async throws {
+    @Test(.long) func `A cluster that fills and fragments stays below its quota, and takes every write`() async throws {
       let someone = try await Lab.blank(
         .lab(also: [
           #"etcd: {version: 3.5.16, extraArgs: {quota-backend-bytes: "\#(Self.quota)"}}"#,
@@ -39,7 +50,8 @@ extension OnTheLab {
       let sizes = said.matches(of: /"DBSize" : (\d+)/).compactMap { Int($0.1) }
       let reasons = said.matches(of: /"name":"defrag","outcome":"done","why":"([^"]+)"/).map(\.1)
       print(
-        "traffic: \(said.ranges(of: "OK\n").count) writes, at most \(sizes.max() ?? 0) bytes, defragmented: \(reasons)")
+        "traffic: \(said.ranges(of: "OK\n").count) writes, \(said.ranges(of: "dropped write").count) dropped, at most \(sizes.max() ?? 0) bytes"
+      )
       #expect(!said.contains("failed write") && !said.contains("failed upkeep"), "\(ending.everything)")
       #expect(sizes.count == 12 * 3 && sizes.allSatisfy { $0 < Self.quota })
       #expect(reasons.first?.hasSuffix("is unused") == true && reasons.contains { $0.contains("its quota") })
