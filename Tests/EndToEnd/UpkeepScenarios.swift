@@ -15,7 +15,8 @@ import Testing
       let order = defrag.output.split(separator: "\n").filter { $0.contains("defragmented (1 step)") }
         .compactMap { line in (0..<3).first { line.contains("infra\($0)") } }
       #expect(order == [1, 2, 0], "\(defrag.everything)")
-      #expect(defrag.output.contains("is about to stop"), "\(defrag.everything)")
+      // The databases are small, so the leader keeps its role.
+      #expect(!defrag.output.contains("is about to stop"), "\(defrag.everything)")
       try await traffic.expectAllIsWell()
     }
   }

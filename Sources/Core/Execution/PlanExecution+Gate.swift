@@ -119,3 +119,8 @@ extension RunFailure {
         ? host.acceptingDowntime : "see `quorate health`; once the others are healthy, run the same command again")
   }
 }
+
+extension MemberObservation {
+  /// Whether its database is so small that the running member is defragmented before its clients mind.
+  var isQuickToDefragment: Bool { (status?.databaseSizeInUse ?? 0) <= 32 << 20 }
+}

@@ -332,7 +332,9 @@ struct PlanExecution: Sendable {
         result.untouched = stage.hosts[index...].map(\.host)
         return
       }
-      if host.steps.contains(where: \.stopsMember) {
+      // etcd drops writes while the leadership moves, which is worse than a short wait.
+      let isBrief = others.observation[host.host]?.isQuickToDefragment == true
+      if host.steps.contains(where: { $0.stopsMember && !(isBrief && $0 == .etcd(.defragment)) }) {
         await moveLeader(
           awayFrom: host.host, stage.id, sparing: Set(stage.hosts[index...].map(\.host)), others.observation)
       }

@@ -6,23 +6,14 @@ extension OnTheLab {
     private static let quota = 32 << 20
 
     /// Each round rewrites 4 MB while upkeep runs, and goes on with small writes until that has ended. The history is
-    /// compacted once, which leaves most of the file unused; after that it only grows. A write is retried only if etcd
-    /// drops it, as it does while the leadership is transferred.
+    /// compacted once, which leaves most of the file unused; after that it only grows. No write is retried.
     private static let rounds = #"""
       quorate=$1 pki=$2 endpoints=$3
       client() {
         ETCDCTL_API=3 etcdctl --endpoints="$endpoints" --dial-timeout=20s --command-timeout=20s --cacert="$pki/ca.crt" \
           --cert="$pki/healthcheck-client.crt" --key="$pki/healthcheck-client.key" "$@"
       }
-      write() {
-        for _ in $(seq 10); do
-          said=$(client put "$1" <"$1" 2>&1) && echo "$said" && return
-          [[ $said == *"raft proposal dropped"* ]] || break
-          echo "dropped write"
-          sleep 0.1
-        done
-        echo "failed write: $said"
-      }
+      write() { client put "$1" <"$1" 2>&1 || echo "failed write"; }
       echo x >small
       head -c 800000 /dev/zero | tr '\0' x >big
       for round in $(seq 12); do
@@ -49,9 +40,7 @@ extension OnTheLab {
       let said = ending.output
       let sizes = said.matches(of: /"DBSize" : (\d+)/).compactMap { Int($0.1) }
       let reasons = said.matches(of: /"name":"defrag","outcome":"done","why":"([^"]+)"/).map(\.1)
-      print(
-        "traffic: \(said.ranges(of: "OK\n").count) writes, \(said.ranges(of: "dropped write").count) dropped, at most \(sizes.max() ?? 0) bytes"
-      )
+      print("traffic: \(said.ranges(of: "OK\n").count) writes, at most \(sizes.max() ?? 0) bytes")
       #expect(!said.contains("failed write") && !said.contains("failed upkeep"), "\(ending.everything)")
       #expect(sizes.count == 12 * 3 && sizes.allSatisfy { $0 < Self.quota })
       #expect(reasons.first?.hasSuffix("is unused") == true && reasons.contains { $0.contains("its quota") })

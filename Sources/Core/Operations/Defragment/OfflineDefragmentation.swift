@@ -9,9 +9,6 @@ struct OfflineDefragmentation {
     case missing(why: String)
   }
 
-  /// The bytes in use up to which a running member is done before its clients mind.
-  static let threshold: Int64 = 32 << 20
-
   let input: PlanInput
   let request: Defragment
 
@@ -21,7 +18,7 @@ struct OfflineDefragmentation {
     if let isOffline = request.isOffline { return isOffline }
     let facts = ClusterFacts(input.observation)
     let others = facts.voters.count { $0.id != member.memberID && facts.serves($0) }
-    return (member.status?.databaseSizeInUse ?? 0) > Self.threshold && facts.alarms.isEmpty
+    return !member.isQuickToDefragment && facts.alarms.isEmpty
       && others >= ClusterFacts.quorum(of: facts.voters.count)
   }
 
