@@ -21,6 +21,7 @@ import Testing
       try #require(try await someone.quorate("plan", "-f", "staging.yaml", "--out", "p.json").status == 0)
       for options in [
         ["-e", "nosuch"], ["-f", "/nonexistent.yaml"], ["-f", "cluster.yaml"], ["--plugin-dir", "home"],
+        ["--install"],
       ] {
         let apply = try await someone.start(["apply", "--plan", "p.json", "--yes"] + options).ended()
         #expect(apply.status == 64 && apply.errorOutput.contains("another configuration"), "\(apply.everything)")

@@ -38,6 +38,15 @@ extension SavedPlan {
     throw ClusterProblem([failure])
   }
 
+  /// - Throws: ``ClusterProblem`` if the plan takes programs from another kind of source, or from none.
+  package func checkInstalls(from asked: InstallationSpec?) throws(ClusterProblem) {
+    guard asked?.source != plan.spec.installation?.source else { return }
+    let failure = RunFailure(
+      code: "usage.other-plan", what: "the saved plan was made without this --install or --bundle",
+      why: "only what it shows is carried out", fix: "leave the option out, or save a new plan with it")
+    throw ClusterProblem([failure])
+  }
+
   /// - Throws: ``ClusterProblem`` unless a new plan does the same.
   func checkDoesTheSame(as new: Plan) throws(ClusterProblem) {
     guard let difference = PlanOutline(new).difference(from: PlanOutline(plan)) else { return }

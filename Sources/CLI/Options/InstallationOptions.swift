@@ -11,7 +11,11 @@ struct InstallationOptions: ParsableArguments {
 
   /// Gives a cluster the source of programs that these options choose.
   func apply(to cluster: inout ManagedCluster) {
-    cluster.spec.installation = Self.source(install: install, bundle: bundle, besides: cluster.spec.installation)
+    cluster.spec.installation = source(besides: cluster.spec.installation)
+  }
+
+  func source(besides configured: InstallationSpec?) -> InstallationSpec? {
+    Self.source(install: install, bundle: bundle, besides: configured)
   }
 
   /// - Parameter configured: The source that the configuration names.

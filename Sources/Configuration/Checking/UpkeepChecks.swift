@@ -22,6 +22,9 @@ extension SpecAssembly {
       }
     }
     policy.defragmentation = content["defrag"].object.map { _ in defragmentation(of: content["defrag"]) }
+    if content["defrag"] == .null, positions["spec.upkeep.defrag"] != nil {
+      reject("defrag", "has no value", fix: "write `defrag: {}` for the usual rule, or remove it")
+    }
     for key in ["keep", "encrypt"] where content[key] != .null && positions["spec.upkeep.backupEvery"] == nil {
       reject(key, "has no effect", why: "no snapshot is taken", fix: "add `backupEvery: 6h`, or remove it")
     }
