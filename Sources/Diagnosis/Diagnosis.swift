@@ -41,11 +41,25 @@ public struct Diagnosis: Sendable {
       watch.members.flatMap { DiskCauses(member: $0).all } + HostCauses(watch: watch).all
       + NetworkCauses(watch: watch).all
       + RaftCauses(watch: watch).all + DatabaseCauses(watch: watch).all
-    let causes = Self.ranked(found)
+    let causes = Self.ranked(Self.joined(found))
     self.causes = causes
     failures = watch.members.filter { member in !causes.contains { $0.kind == .hostDown && $0.hosts == [member.name] } }
       .compactMap(\.patient.failure)
     unknowns = watch.unknowns
+  }
+
+  /// Makes one cause of slow disks that are about equally slow, and that nothing else may explain.
+  static func joined(_ found: [Cause]) -> [Cause] {
+    let disks = found.filter { own in
+      own.kind == .slowDisk
+        && !found.contains { $0.hosts == own.hosts && $0.kind.explains(.slowDisk, onSameHost: true) }
+    }
+    guard var worst = disks.max(by: { $0.weight < $1.weight }),
+      case let alike = disks.filter({ $0.what == worst.what && $0.weight * 2 >= worst.weight }), alike.count > 1
+    else { return found }
+    worst.hosts = alike.flatMap(\.hosts)
+    worst.evidence = alike.flatMap { disk in disk.evidence.map { "\(disk.hosts.joined()): \($0)" } }
+    return found.filter { !alike.contains($0) } + [worst]
   }
 
   /// Puts each symptom under a cause that explains it, one of its own host if there is one, and orders the rest.
@@ -67,7 +81,7 @@ public struct Diagnosis: Sendable {
         roots.append(symptom)
       }
     }
-    // A healthy member logs a warning now and then.
+    // Alone, it takes many warnings to be worth a line.
     roots.removeAll { $0.kind == .warnings && $0.weight < 30 }
     return [Finding.Severity.error, .warning, .note].flatMap { severity in roots.filter { $0.severity == severity } }
   }

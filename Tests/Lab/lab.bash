@@ -295,12 +295,27 @@ network_disconnect() {
   ip netns delete "$NAME-$1" 2>/dev/null || true
 }
 
-# unwire: plugs the operator's cable straight into the bridge.
+# wire PORT DELAY_MS LOSS_PERCENT: puts a long cable between the bridge and the operator, or a host.
+wire() {
+  cgroup_create "$CGROUP/wire-$1"
+  ip -n "$SWITCH" -batch - <<END
+link add $1-near type veth peer name $1-far
+link set $1-near up
+link set $1-far master bridge up
+link set $1 nomaster
+END
+  (
+    cgroup_enter "$CGROUP/wire-$1"
+    exec nsenter --net="/run/netns/$SWITCH" -- "$CACHE/bin/wire" "$1" "$1-near" "$2" "$3" 9>&-
+  )
+}
+
+# unwire PORT: plugs its cable straight into the bridge.
 unwire() {
-  cgroup_kill "$CGROUP/wire"
-  cgroup_remove "$CGROUP/wire"
-  ip -n "$SWITCH" link delete wire 2>/dev/null || true
-  ip -n "$SWITCH" link set operator master bridge
+  cgroup_kill "$CGROUP/wire-$1"
+  cgroup_remove "$CGROUP/wire-$1"
+  ip -n "$SWITCH" link delete "$1-near" 2>/dev/null || true
+  ip -n "$SWITCH" link set "$1" master bridge
 }
 
 networks() { ip netns list 2>/dev/null | awk '{ print $1 }' | grep -xE "$NAME-(operator|switch|host[0-9]+|cp[0-9])" || true; }
@@ -323,10 +338,22 @@ power_on() {
   setsid "$LAB/internal/host" "$1" </dev/null >>"$RUN/$1/console.log" 2>&1 9>&- &
 }
 
+# heal HOST: undoes what "fault" did there, the last step first.
+heal() {
+  local step
+  [ -e "$RUN/$1/undo" ] || return 0
+  while IFS= read -r step; do
+    (eval "$step") </dev/null >/dev/null || echo "lab: on $1, this failed: $step" >&2
+  done < <(tac "$RUN/$1/undo")
+  rm "$RUN/$1/undo"
+}
+
 # power_cut HOST...: does to processes what pulling the plug does: all are gone, without warning, and no peer is told.
 power_cut() {
   local host pids=
   for host; do
+    # A process that waits for a frozen disk cannot be killed.
+    heal "$host"
     network_disconnect "$host"
     pids+=" $(host_pid1 "$host" || true)"
   done

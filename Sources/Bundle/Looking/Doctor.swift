@@ -26,7 +26,7 @@ extension ManagedCluster {
   public func diagnose(
     for duration: Duration = .seconds(5), reading: SnapshotReading = .ifQuick
   ) async throws(ClusterProblem) -> Diagnosis {
-    let deadline = ContinuousClock.now + duration + .seconds(9)
+    let deadline = ContinuousClock.now + duration + .seconds(8)
     return try await withPatients { managed, patients in
       emit(
         .step(

@@ -14,6 +14,9 @@ enum CauseKind: String, CaseIterable, Sendable {
   case networkFileSystem = "doctor.network-file-system"
   case delay = "doctor.delay"
   case loss = "doctor.loss"
+  case slowHost = "doctor.slow-host"
+  case openFiles = "doctor.open-files"
+  case largeReads = "doctor.large-reads"
   case rewrittenObject = "doctor.rewritten-object"
   case eventFlood = "doctor.event-flood"
   case slowDisk = "doctor.slow-disk"
@@ -46,7 +49,7 @@ enum CauseKind: String, CaseIterable, Sendable {
   private var slowsRaft: Bool {
     switch self {
     case .hostDown, .fullDisk, .memberDown, .suspended, .stalledDisk, .partition, .memory, .processor, .busyNeighbour,
-      .networkFileSystem, .delay, .loss, .slowDisk, .certificates, .paused:
+      .networkFileSystem, .delay, .loss, .slowHost, .openFiles, .slowDisk, .certificates, .paused:
       true
     default: false
     }
@@ -58,14 +61,16 @@ enum CauseKind: String, CaseIterable, Sendable {
   func explains(_ other: CauseKind, onSameHost: Bool) -> Bool {
     switch other {
     case .noLeader, .elections, .lag: slowsRaft
-    case .warnings: slowsRaft || [.rewrittenObject, .eventFlood, .clocks, .noLeader, .lag].contains(self)
+    case .warnings: slowsRaft || [.largeReads, .rewrittenObject, .eventFlood, .clocks, .noLeader, .lag].contains(self)
     case .silent: onSameHost && slowsRaft
+    case .slowHost: onSameHost && [.stalledDisk, .memory, .processor, .delay, .loss].contains(self)
     case .memberDown: onSameHost && self == .fullDisk
-    case .stalledDisk: onSameHost && [.fullDisk, .networkFileSystem, .busyNeighbour].contains(self)
+    case .stalledDisk: onSameHost && [.memory, .networkFileSystem, .busyNeighbour].contains(self)
     // etcd's own timings include the time that it waits for memory or a processor.
     case .slowDisk:
       onSameHost && [.stalledDisk, .memory, .processor, .busyNeighbour, .networkFileSystem].contains(self)
-    case .loss: onSameHost && [.hostDown, .partition].contains(self)
+    // A socket that nobody reads drops what arrives.
+    case .loss: onSameHost && [.hostDown, .partition, .suspended].contains(self)
     case .alarm, .quota: [.rewrittenObject, .eventFlood, .noCompaction, .fragmentation].contains(self)
     default: false
     }

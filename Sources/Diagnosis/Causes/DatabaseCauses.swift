@@ -57,12 +57,16 @@ struct DatabaseCauses {
     let compacted = max(0, metrics.known.compactRevision ?? 0)
     let hasAPIServer = watch.usage.map { $0.kinds.contains { $0.name == "masterleases" && $0.keys > 0 } } ?? true
     let isIdle = metrics["etcd_debugging_mvcc_db_compaction_total_duration_milliseconds_count"] == 0
-    guard last.map({ $0 > 1800 }) ?? (isIdle && (age > 1800 || compacted == 0 && !hasAPIServer)) else { return nil }
+    let isOverdue = last.map { $0 > 900 } ?? (isIdle && age > 900)
+    // Without one, a compaction by hand says nothing about the next.
+    let isOrphaned = !hasAPIServer && (compacted == 0 || (watch.usage?.total.historyBytes ?? 0) >= 2 * noticeable)
+    guard isOverdue || isOrphaned else { return nil }
     var evidence = [
       compacted == 0
         ? "none of its \(revision) revisions was ever compacted"
         : "the last compaction was at revision \(compacted) of \(revision)"
     ]
+    if !hasAPIServer { evidence.append("no kube-apiserver uses this etcd, and auto-compaction is off") }
     if let total = watch.usage?.total {
       guard total.historyBytes >= total.liveBytes,
         total.historyBytes >= noticeable || total.changes - total.keys >= 50_000
@@ -100,7 +104,9 @@ struct DatabaseCauses {
 
   private var size: [String] {
     guard let size = largest?.known?.databaseSize, let quota = largest?.known?.databaseQuota else { return [] }
-    let kind = watch.usage?.kinds.first.map { ["\(HostWords.printable($0.name)) take the most: \($0.bytes.bytesText)"] }
+    let kind = watch.usage?.kinds.first.map {
+      ["the largest part is \(HostWords.printable($0.name)), with \($0.bytes.bytesText)"]
+    }
     return ["the database has \(size.bytesText), and its quota is \(quota.bytesText)"] + (kind ?? [])
   }
 

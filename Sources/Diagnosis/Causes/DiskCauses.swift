@@ -6,7 +6,13 @@ struct DiskCauses {
 
   private var folder: String { HostWords.printable(member.patient.dataFolder) }
 
-  var all: [Cause] { [room, stall, neighbour, networkFileSystem, slowness].compactMap(\.self) }
+  var all: [Cause] { [room, stall, neighbour, networkFileSystem, isInDoubt ? nil : slowness].compactMap(\.self) }
+
+  /// Whether the disk may only seem slow. On a host whose processors are never idle, each step of a sync waits for one.
+  var isInDoubt: Bool {
+    guard let slowness, let idle = member.activity?.processorShares?.idle else { return false }
+    return idle < 0.1 && slowness.weight < 4
+  }
 
   private var room: Cause? {
     guard let disk = member.activity?.after.fileSystem, disk.bytes > 0 else { return nil }
@@ -44,15 +50,14 @@ struct DiskCauses {
     if let device = activity.deviceRate, device - (activity.ownRate ?? 0) < writer.rate / 4 { return nil }
     guard slowness != nil || activity.isStalled || writer.rate >= 4 * least else { return nil }
     let isSure = activity.deviceRate != nil
-    let name = HostWords.printable(writer.name)
     return Cause(
       kind: .busyNeighbour, hosts: [member.name],
-      what: "another program writes to \(isSure ? "etcd's disk" : "a disk of this host"): \(name)",
-      evidence: ["\(name) (process \(writer.id)) wrote \(writer.rate.whole.bytesText) a second"]
+      what: "another program writes to \(isSure ? "etcd's disk" : "a disk of this host")",
+      evidence: ["\(writer.label) wrote \(writer.rate.whole.bytesText) a second"]
         + (activity.ownRate.map { ["etcd wrote \($0.whole.bytesText) a second"] } ?? [])
         + (isSure ? [] : ["the file system of \(folder) has no counters, so it may be another disk"]),
       limit: "etcd's fsyncs wait for all that is queued on the disk",
-      fix: "stop \(name) or move it elsewhere, or give etcd a disk of its own", weight: writer.rate)
+      fix: "stop \(writer.name) or move it elsewhere, or give etcd a disk of its own", weight: writer.rate)
   }
 
   private var networkFileSystem: Cause? {
@@ -67,7 +72,8 @@ struct DiskCauses {
       fix: "move the data to a local SSD, one member at a time")
   }
 
-  /// A few slow operations are normal on any disk. So it takes a tenth of them, and at least three.
+  /// A few slow operations are normal on any disk. So it takes a tenth of them, at least three, and an average
+  /// above the limit; or an average of ten times the limit.
   private var slowness: Cause? {
     var (evidence, weight): ([String], Double) = ([], 0)
     for operation in DiskOperation.allCases {
@@ -75,16 +81,17 @@ struct DiskCauses {
         continue
       }
       let slow = times.slower(than: operation.limit)
-      guard slow.count >= max(isRecent ? 3 : 20, times.count / 10) || isRecent && times.mean >= 10 * operation.limit
-      else {
-        continue
-      }
+      let isOften = slow.count >= max(isRecent ? 3 : 20, times.count / 10) && times.mean >= operation.limit
+      guard isOften || isRecent && times.mean >= 10 * operation.limit else { continue }
       weight = max(weight, times.mean / operation.limit)
       evidence.append(
         "\(slow.count.wholeText) of \(times.count.wholeText) \(operation.plural) \(isRecent ? "" : "since etcd's start ")"
           + "took longer than \(slow.bound.latencyText); the average was \(times.mean.latencyText)")
     }
     guard !evidence.isEmpty else { return nil }
+    if let rate = member.activity?.ownRate, rate >= 5e6 {
+      evidence.append("etcd wrote \(rate.whole.bytesText) a second")
+    }
     return Cause(
       kind: .slowDisk, hosts: [member.name], what: "the disk of \(folder) is slow", evidence: evidence,
       limit: "99 % of fsyncs within \(DiskOperation.fsync.limit.latencyText), and of commits within "

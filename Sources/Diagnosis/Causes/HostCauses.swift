@@ -5,15 +5,23 @@ struct HostCauses {
   let watch: ClusterWatch
 
   var all: [Cause] {
-    watch.members.flatMap { [absence(of: $0), Self.starvation(of: $0), memory(of: $0)].compactMap(\.self) } + clocks
+    watch.members.flatMap {
+      [absence(of: $0), slowness(of: $0), Self.starvation(of: $0), memory(of: $0), files(of: $0)].compactMap(\.self)
+    } + clocks
   }
 
   private func absence(of member: WatchedMember) -> Cause? {
     let name = member.name
     if let failure = member.patient.failure {
       // A host that only this machine cannot reach is unknown, not down.
-      let inward = watch.links.filter { $0.to == name && watch[$0.from]?.patient.failure == nil }
+      let inward = watch.links(to: name)
       guard !inward.isEmpty, inward.allSatisfy({ $0.fault != nil }) else { return nil }
+      // Only a host that is up refuses a connection.
+      if inward.contains(where: { $0.fault == "connection refused" }) {
+        return Cause(
+          kind: .memberDown, hosts: [name], what: "etcd is not running, or a firewall rejects the other members",
+          evidence: inward.map { "\($0.name): \($0.fault ?? "")" }, fix: "see its log on the host")
+      }
       return Cause(
         kind: .hostDown, hosts: [name], what: "the host is down, or cut off",
         evidence: ["this machine cannot reach it: \(failure.why)"] + inward.map { "\($0.name): \($0.fault ?? "")" },
@@ -26,7 +34,7 @@ struct HostCauses {
     }
     guard let process = member.patient.process else {
       return Cause(
-        kind: .memberDown, hosts: [name], what: "etcd does not run", evidence: ["the host has no such process"],
+        kind: .memberDown, hosts: [name], what: "etcd is not running", evidence: ["the host has no such process"],
         fix: "see its log on the host. With a configuration, quorate health says why it ended")
     }
     if member.activity?.isSuspended == true {
@@ -34,11 +42,38 @@ struct HostCauses {
         kind: .suspended, hosts: [name], what: "etcd's process is suspended", evidence: ["none of its threads can run"],
         fix: "let it continue, on the host: kill -CONT \(process). If its cgroup or container is frozen, thaw that")
     }
-    // It listens, but takes no request.
-    guard member.earlier != nil, member.metrics == nil else { return nil }
+    // It runs, but takes no request. A host that answers nothing says nothing about etcd.
+    guard member.metrics == nil, member.whyNotAsked == nil, member.activity != nil else { return nil }
     return Cause(
-      kind: .silent, hosts: [name], what: "etcd has stopped answering",
-      evidence: ["it gave its metrics at the start, and not at the end"], fix: "see its log on the host")
+      kind: .silent, hosts: [name], what: "etcd does not answer", evidence: ["it did not give its metrics within 3 s"],
+      fix: "see its log on the host. A member that is starting may be waiting for a quorum")
+  }
+
+  /// A host that is too slow to be measured.
+  private func slowness(of member: WatchedMember) -> Cause? {
+    let evidence: [String]
+    if let failure = member.patient.failure {
+      guard member.patient.isLate, watch.links(to: member.name).contains(where: { $0.roundTrip != nil })
+      else { return nil }
+      evidence = [failure.why, "other members can connect to it"]
+    } else {
+      guard member.activity == nil else { return nil }
+      evidence = ["it did not give its counters within 4 s"]
+    }
+    return Cause(
+      kind: .slowHost, hosts: [member.name], what: "the host is up, but did not answer in time", evidence: evidence,
+      fix:
+        "check its processors and memory on its console: top. If they are fine, check the way from this machine to it")
+  }
+
+  private func files(of member: WatchedMember) -> Cause? {
+    guard let open = member.metrics?["process_open_fds"], let limit = member.metrics?["process_max_fds"], limit > 0,
+      open >= limit * 0.8
+    else { return nil }
+    return Cause(
+      kind: .openFiles, hosts: [member.name], what: "etcd is running out of file descriptors",
+      evidence: ["\(open.wholeText) of \(limit.wholeText) are open"], limit: "80 %; each connection takes one",
+      fix: "find the client with the most connections (ss -tn on the host), or raise LimitNOFILE")
   }
 
   static func starvation(of member: WatchedMember) -> Cause? {
@@ -46,7 +81,7 @@ struct HostCauses {
     var (evidence, fix): ([String], [String]) = ([], [])
     if activity.throttledShare >= 0.25 {
       evidence.append("a cgroup's limit stopped it in \(activity.throttledShare.percentText) of its periods")
-      fix.append("remove the processor limit from etcd's pod or unit")
+      fix.append("raise or remove the CPU limit of etcd's pod, unit or container")
     }
     // On a busy host threads wait too, but briefly each time.
     if let (ran, waited, turns) = activity.scheduling, waited >= max(activity.seconds / 5, 4 * ran),
@@ -57,11 +92,11 @@ struct HostCauses {
           + "processor: \((waited / max(1, turns)).latencyText) each time")
       if let hog = activity.busiest(by: \.seconds), hog.rate >= 0.1 {
         evidence.append(
-          "\(HostWords.printable(hog.name)) (process \(hog.id)) used \(hog.rate.percentText) of a processor")
+          "\(hog.label) used \(hog.rate.percentText) of a processor")
       }
       if fix.isEmpty { fix.append("move other programs off the host, or give it more processors") }
     }
-    if let stolen = activity.stolenShare, stolen >= 0.2 {
+    if let stolen = activity.processorShares?.stolen, stolen >= 0.2 {
       evidence.append("the hypervisor gave \(stolen.percentText) of the processors' time to other machines")
       fix.append("use a machine with dedicated processors")
     }

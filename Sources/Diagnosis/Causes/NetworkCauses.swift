@@ -4,19 +4,23 @@ internal import QuorateCore
 struct NetworkCauses {
   let watch: ClusterWatch
 
-  /// The links between hosts on which etcd runs. Nothing listens on the others.
+  /// The links between hosts on which etcd runs. Nothing listens on the others. A bad network may also keep this
+  /// machine from a host, so that one counts if a member reaches it.
   private var links: [PeerLink] {
-    watch.links.filter { link in [link.from, link.to].allSatisfy { watch[$0]?.patient.process != nil } }
+    watch.links.filter { link in
+      guard watch[link.from]?.patient.process != nil, let to = watch[link.to]?.patient else { return false }
+      return to.process != nil || to.failure != nil && watch.links(to: link.to).contains { $0.fault == nil }
+    }
   }
+
+  private func reverse(of link: PeerLink) -> PeerLink? { links.first { ($0.from, $0.to) == (link.to, link.from) } }
 
   var all: [Cause] { [partition, delay, loss].compactMap(\.self) }
 
   private var partition: Cause? {
     let cut = links.filter { $0.fault != nil }
     guard !cut.isEmpty else { return nil }
-    let isOneWay = cut.allSatisfy { own in
-      links.contains { ($0.from, $0.to) == (own.to, own.from) && $0.roundTrip != nil }
-    }
+    let isOneWay = cut.allSatisfy { reverse(of: $0)?.roundTrip != nil }
     let ports = Set(cut.compactMap { watch[$0.to]?.patient.peer?.port }).sorted().map { "\($0)" }
     return Cause(
       kind: .partition, hosts: blamed(for: cut, among: links),
@@ -28,28 +32,30 @@ struct NetworkCauses {
   }
 
   private var delay: Cause? {
-    let timing = watch.members.first { $0.patient.process != nil }?.patient
-    guard let timing, case let slow = links.filter({ $0.isSlow(for: timing) }),
-      let worst = slow.compactMap(\.roundTrip).max()
-    else { return nil }
+    guard let timing = watch.members.first(where: { $0.patient.process != nil })?.patient else { return nil }
+    // A round trip is as long from either end. If only one end finds it slow, that host was busy.
+    let slow = links.filter { link in
+      link.isSlow(for: timing) && reverse(of: link).map { $0.roundTrip == nil || $0.isSlow(for: timing) } != false
+    }
+    guard let worst = slow.compactMap(\.roundTrip).max() else { return nil }
     // etcd's tuning guide: a heartbeat of about one round trip, and an election timeout of ten.
     let (heartbeat, timeout) = ((worst * 10).rounded(.up).whole * 100, (worst * 10).rounded(.up).whole * 1000)
     let tuning =
       worst * 10 > timing.electionTimeout
       ? ". If the distance is intended, set heartbeat-interval: \(heartbeat) and election-timeout: \(timeout) on all members"
-      : ". The timeouts still fit"
+      : ""
     return Cause(
       kind: .delay, hosts: blamed(for: slow, among: links.filter { $0.roundTrip != nil }),
-      what: "the network between members is slow, and each write waits for it",
+      what: "the network between members is slow",
       evidence: slow.map { "\($0.name): a round trip takes \(($0.roundTrip ?? 0).latencyText)" },
-      limit: "half the heartbeat of \(timing.heartbeat.latencyText), and a tenth of the election timeout of "
-        + timing.electionTimeout.latencyText,
+      limit: "\((timing.heartbeat / 2).latencyText), which is half the heartbeat interval",
       fix: "check the route and the load of the network; keep the members in one region" + tuning)
   }
 
   private var loss: Cause? {
     let lossy = links.filter(\.isLossy)
-    guard !lossy.isEmpty else { return nil }
+    // One or two lost segments are normal.
+    guard lossy.compactMap(\.segments?.lost).reduce(0, +) >= 3 else { return nil }
     return Cause(
       kind: .loss, hosts: blamed(for: lossy, among: links.filter { $0.loss != nil }),
       what: "packets between members are lost",

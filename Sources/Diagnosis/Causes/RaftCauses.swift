@@ -4,14 +4,17 @@ internal import QuorateCore
 struct RaftCauses {
   let watch: ClusterWatch
 
-  var all: [Cause] { [noLeader, elections].compactMap(\.self) + lag + releases + watch.members.flatMap(logged) }
+  var all: [Cause] {
+    [noLeader, elections].compactMap(\.self) + lag + reads + releases + watch.members.flatMap(logged)
+  }
 
   private var noLeader: Cause? {
     let alone = watch.members.filter { $0.metrics?.known.hasLeader == false && $0.earlier?.known.hasLeader != true }
     guard !alone.isEmpty else { return nil }
     return Cause(
-      kind: .noLeader, hosts: alone.map(\.name), what: "no leader is known, so no write is taken there",
-      evidence: ["neither at the start nor at the end"], limit: "more than half of the members must reach each other",
+      kind: .noLeader, hosts: alone.map(\.name), what: "there is no leader, so writes fail",
+      evidence: ["none was known at the start of the watch, nor at its end"],
+      limit: "more than half of the members must reach each other",
       fix: "bring back the members that are missing; see their logs")
   }
 
@@ -49,6 +52,23 @@ struct RaftCauses {
     }
   }
 
+  /// Clients that read much, while requests are slow.
+  private var reads: [Cause] {
+    watch.members.compactMap { member in
+      guard let seconds = member.activity?.seconds, let slow = member.rise(of: "etcd_server_slow_apply_total"),
+        let sent = member.rise(of: "etcd_network_client_grpc_sent_bytes_total"), slow >= 3, sent / seconds >= 20e6
+      else { return nil }
+      return Cause(
+        kind: .largeReads, hosts: [member.name], what: "clients read large amounts of data",
+        evidence: [
+          "etcd sent them \((sent / seconds).whole.bytesText) a second",
+          "\(slow.wholeText) requests took longer than 100 ms",
+        ], limit: "20 MB a second, if requests are slow",
+        fix: "find the client that lists so much: etcd's log names the keys, and kube-apiserver's audit log the user",
+        weight: sent)
+    }
+  }
+
   private var releases: [Cause] {
     Dictionary(grouping: watch.members) { $0.known?.version.flatMap { Version($0) } }.compactMap { version, members in
       guard let version, let fault = FaultyRelease.of(version) else { return nil }
@@ -76,10 +96,11 @@ struct RaftCauses {
           fix: "its log names the other end. Check for certificates that have expired: quorate certs check"))
     }
     let others = MemberLogLines.Warning.allCases.filter { $0 != .badCertificate }.compactMap(line)
-    if !others.isEmpty {
+    // A healthy member logs one now and then.
+    if recent.count(where: { $0 != .badCertificate }) >= 5 {
       causes.append(
         Cause(
-          kind: .warnings, hosts: [member.name], what: "etcd has logged warnings in the last minute", evidence: others,
+          kind: .warnings, hosts: [member.name], what: "etcd logged warnings in the last minute", evidence: others,
           fix: "nothing that was measured explains them. Its log names the requests; large lists are the usual reason",
           weight: Double(recent.count { $0 != .badCertificate })))
     }

@@ -39,22 +39,25 @@ package struct ClusterWatch: Sendable {
       async let metrics = ask(running) { [$0.metricsRequest(id: "metrics")] }
       return await (hosts, metrics)
     }
-    let end = ContinuousClock.now + duration
+    let start = ContinuousClock.now
     let first = await read(isLast: false)
-    // etcd writes each request for its alarms to every member's log, so even an idle cluster syncs its disks meanwhile.
+    let end = max(start + duration, .now + duration / 2)
     async let said = ask(running) { patient in
-      [patient.request("/v3/cluster/member/list", id: "list")]
-        + (0..<5).map { patient.request("/v3/maintenance/alarm", body: #"{"action":"GET"}"#, id: "alarms\($0)") }
+      [patient.request("/v3/cluster/member/list", id: "list"), patient.alarmsRequest(id: "alarms")]
     }
     async let attempts = ask(reached, limit: .seconds(5)) { from in
       let others = patients.filter { $0.name != from.name }.compactMap(\.peer)
       return [WatchScript.probe("links", others.flatMap { ["\($0.address)", "\($0.port)"] })]
     }
     async let logs = ask(running, limit: .seconds(4)) {
-      [WatchScript.probe("log", [$0.process ?? "", $0.isStaticPod ? "1" : "0", MemberLogLines.pattern])]
+      [WatchScript.probe("log", [$0.process ?? "", $0.isStaticPod ? "1" : "0"] + MemberLogLines.patterns)]
     }
     // Cancelled, it goes on to questions that are cancelled too.
-    try? await Task.sleep(until: max(end, .now + duration / 2))
+    try? await Task.sleep(until: end - .seconds(2))
+    // etcd writes each request for its alarms to every member's log, so even an idle cluster shows how fast its disks
+    // sync. By now the other questions are answered, and do not slow that.
+    _ = await ask(running, limit: .seconds(2)) { patient in (0..<8).map { patient.alarmsRequest(id: "sync\($0)") } }
+    try? await Task.sleep(until: end)
     let last = await read(isLast: true)
     let (answers, logLines, linkLines) = await (said, logs, attempts)
     let members = patients.map { patient in
@@ -70,9 +73,11 @@ package struct ClusterWatch: Sendable {
       }
       member.earlier = body("metrics", in: first.metrics).flatMap(MemberMetrics.init)
       member.metrics = body("metrics", in: last.metrics).flatMap(MemberMetrics.init)
+      if case .unavailable(let why)? = last.metrics[host]?.byKey["metrics"] { member.whyNotAsked = why }
+      if patient.metricsRequest(id: "") == nil { member.whyNotAsked = "its flags name no listener or no certificate" }
       member.log = MemberLogLines(WatchScript.lines(in: logLines[host]))
       member.list = body("list", in: answers).flatMap { try? EtcdGateway.memberList($0).members }
-      member.alarms = body("alarms0", in: answers).flatMap { try? EtcdGateway.alarms($0) }
+      member.alarms = body("alarms", in: answers).flatMap { try? EtcdGateway.alarms($0) }
       return member
     }
     return ClusterWatch(members: members, links: links(between: members, linkLines), now: now())
@@ -95,6 +100,9 @@ package struct ClusterWatch: Sendable {
 
   subscript(name: String) -> WatchedMember? { members.first { $0.name == name } }
 
+  /// The links to a member from the hosts that were looked at.
+  func links(to name: String) -> [PeerLink] { links.filter { $0.to == name && self[$0.from]?.patient.failure == nil } }
+
   var leader: WatchedMember? { members.first { $0.known?.isLeader == true } }
 
   /// The member to take a snapshot from, a follower if there is one, and the size of its database.
@@ -116,7 +124,7 @@ package struct ClusterWatch: Sendable {
 
   /// Whether the database is large enough for its content to matter.
   package var isWorthASnapshot: Bool {
-    members.compactMap(\.known).contains { ($0.databaseSizeInUse ?? 0) >= min(4 << 20, ($0.databaseQuota ?? .max) / 4) }
+    members.compactMap(\.known).contains { ($0.databaseSizeInUse ?? 0) >= min(1 << 20, ($0.databaseQuota ?? .max) / 4) }
   }
 
   /// The elections in all members' logs, the oldest first, and whether the leader handed over by itself.

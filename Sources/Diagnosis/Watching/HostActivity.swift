@@ -1,3 +1,5 @@
+internal import QuorateCore
+
 /// What happened on a host between two readings. What is nil is unknown.
 struct HostActivity: Sendable {
   let before: HostReading
@@ -10,9 +12,10 @@ struct HostActivity: Sendable {
   /// How long etcd has run, in seconds.
   var age: Double? { process.flatMap { after.processes[$0] }.map { after.uptime - $0.start } }
 
-  /// Whether a signal or a frozen cgroup has stopped all of etcd.
+  /// Whether a signal or a frozen cgroup has stopped all of etcd. In a frozen cgroup v2, threads seem to sleep.
   var isSuspended: Bool {
-    !after.threads.isEmpty && after.threads.values.allSatisfy { ["T", "t", "D"].contains($0.state) }
+    !after.threads.isEmpty
+      && (scheduling?.turns == 0 || after.threads.values.allSatisfy { ["T", "t", "D"].contains($0.state) })
   }
 
   /// Whether one of etcd's threads has waited for the same disk operation for a second.
@@ -44,21 +47,37 @@ struct HostActivity: Sendable {
     return shares.max() ?? 0
   }
 
-  /// The share of the processors' time that the hypervisor gave to other machines.
-  var stolenShare: Double? {
+  /// The shares of the processors' time without work, and that the hypervisor gave to other machines.
+  var processorShares: (idle: Double, stolen: Double)? {
     guard let start = before.processorSeconds, let end = after.processorSeconds, end.all > start.all else { return nil }
-    return (end.stolen - start.stolen) / (end.all - start.all)
+    return ((end.idle - start.idle) / (end.all - start.all), (end.stolen - start.stolen) / (end.all - start.all))
   }
 
   /// The other program that used the most of something, and how much of it a second.
-  func busiest(by counter: (HostReading.Process) -> Double?) -> (name: String, id: Substring, rate: Double)? {
-    let rates = after.processes.filter { $1.name != "etcd" }.compactMap { id, own -> (String, Substring, Double)? in
+  ///
+  /// - Returns: Its name, and the same with its processes: `dd (process 12)`.
+  func busiest(by counter: (HostReading.Process) -> Double?) -> (name: String, label: String, rate: Double)? {
+    var used: [Substring: Double] = [:]
+    for (id, own) in after.processes where own.name != "etcd" {
       // One that started meanwhile has used it all in this time.
-      let start = before.processes[id].flatMap(counter) ?? (own.start >= before.uptime ? 0 : nil)
-      guard let start, let end = counter(own) else { return nil }
-      return (own.name, id, (end - start) / seconds)
+      let start = own.start >= before.uptime ? 0 : before.processes[id].flatMap(counter)
+      if let start, let end = counter(own) { used[id] = end - start }
     }
-    return rates.max { $0.2 < $1.2 }
+    // A process that ends leaves to its parent all that it ever used, also before the first reading.
+    for (id, ended) in before.processes where after.processes[id] == nil {
+      var heir = ended.parent
+      for _ in 0..<20 where after.processes[heir] == nil { heir = before.processes[heir]?.parent ?? heir }
+      used[heir]? -= counter(ended) ?? 0
+    }
+    let programs = Dictionary(grouping: used.filter { $1 > 0 }) { after.processes[$0.key]?.name ?? "" }
+      .map { (name: HostWords.printable($0), ids: $1.map(\.key).sorted(), used: $1.map(\.value).reduce(0, +)) }
+    guard let most = programs.max(by: { $0.used < $1.used }) else { return nil }
+    let processes =
+      most.ids.count == 1 ? "process \(most.ids[0])" : "\(most.ids.count) processes, such as \(most.ids[0])"
+    // The name of a shell says little.
+    let child = after.processes.values.filter { most.ids.contains($0.parent) }.map { HostWords.printable($0.name) }
+      .filter { $0 != most.name }.min()
+    return (most.name, "\(most.name) (\(processes)\(child.map { ", which runs \($0)" } ?? ""))", most.used / seconds)
   }
 
   /// The bytes a second that were written to the device of the data folder.

@@ -12,6 +12,7 @@ struct HostReading: Sendable {
 
   struct Process: Sendable {
     var name: String
+    var parent: Substring
     /// Its processor time, with that of children that have ended.
     var seconds: Double
     /// When it started, in seconds since the boot.
@@ -34,8 +35,8 @@ struct HostReading: Sendable {
   /// The same a second later, if one was waiting for a disk.
   var laterThreads: [Substring: Thread] = [:]
   var processes: [Substring: Process] = [:]
-  /// Seconds of all processors: together, and those that the hypervisor kept.
-  var processorSeconds: (all: Double, stolen: Double)?
+  /// Seconds of all processors: together, those without work, and those that the hypervisor kept.
+  var processorSeconds: (all: Double, idle: Double, stolen: Double)?
   /// Periods of each cgroup's processor limit, and those in which it was used up.
   var periods: [Substring: Double] = [:], throttled: [Substring: Double] = [:]
   /// `MemTotal`, `MemAvailable`, and etcd's `VmRSS` and `VmSwap`, in bytes.
@@ -66,7 +67,8 @@ struct HostReading: Sendable {
           ran: number(2).map { $0 / 1e9 }, waited: number(3).map { $0 / 1e9 }, turns: number(4), state: words[5])
         if words[0] == "thread" { threads[words[1]] = thread } else { laterThreads[words[1]] = thread }
       case "cpu" where words.count > 8:
-        processorSeconds = ((1...8).compactMap(number).reduce(0, +) / Self.ticks, (number(8) ?? 0) / Self.ticks)
+        let times = (1...8).map { (number($0) ?? 0) / Self.ticks }
+        processorSeconds = (times.reduce(0, +), times[3] + times[4], times[7])
       case "disk" where words.count > 10:
         devices[words[1...2].compactMap { UInt64($0) }] = number(10).map { $0 * 512 }
       case "process": readProcess(line, id: words.dropFirst().first)
@@ -98,7 +100,7 @@ struct HostReading: Sendable {
       case let fields = line[close...].words, fields.count > 20
     else { return }
     processes[id] = Process(
-      name: String(line[open..<close].dropFirst()),
+      name: String(line[open..<close].dropFirst()), parent: fields[2],
       seconds: fields[12...15].compactMap { Double($0) }.reduce(0, +) / Self.ticks,
       start: (Double(fields[20]) ?? 0) / Self.ticks)
   }

@@ -42,8 +42,10 @@ struct MemberLogLines: Sendable {
   private static let leaderPhrases = ["elected leader", "changed leader"]
   private static let transferPhrase = "received MsgTimeoutNow"
 
-  /// All phrases, as an extended regular expression.
-  static let pattern = (Warning.allCases.flatMap(\.phrases) + leaderPhrases + [transferPhrase]).joined(separator: "|")
+  /// The phrases of warnings, and those of elections, as extended regular expressions.
+  static let patterns = [Warning.allCases.flatMap(\.phrases), leaderPhrases + [transferPhrase]].map {
+    $0.joined(separator: "|")
+  }
 
   var warnings: [(warning: Warning, time: Instant)] = []
   var elections: [Election] = []

@@ -10,7 +10,7 @@ struct MemberMetrics: Sendable {
   init?(_ body: [UInt8]) {
     // Histograms for each gRPC method and each peer are most of the page.
     let unused = [
-      "grpc_", "go_", "#", "etcd_network_", "etcd_debugging_disk", "etcd_debugging_lease", "etcd_debugging_snap",
+      "grpc_", "go_", "#", "etcd_network_peer", "etcd_debugging_disk", "etcd_debugging_lease", "etcd_debugging_snap",
     ]
     let lines = body.split(separator: 10).filter { line in !unused.contains { line.starts(with: $0.utf8) } }
     samples = Dictionary(grouping: lines.compactMap(MetricSample.init), by: \.name)

@@ -9,6 +9,8 @@ package struct Patient: Sendable {
   package var host: HostSpec
   /// Why it could not be looked at; nil: it was.
   package var failure: RunFailure?
+  /// Whether it failed because it did not answer in time.
+  var isLate = false
   /// etcd's process id; nil: none runs.
   var process: String?
   /// What etcd was started with, by flag name.
@@ -28,24 +30,29 @@ package struct Patient: Sendable {
   ///
   /// - Parameter isConfigured: Whether the hosts are a configuration's, or only logins.
   package static func find(on hosts: [HostSpec], isConfigured: Bool, by run: ClusterRun) async -> [Patient] {
+    let start = ContinuousClock.now
     let unreachable = await run.connect(to: hosts)
+    // A refusal has the same code as a timeout, but comes at once.
+    let hasWaited = start.duration(to: .now) >= .seconds(2)
     let probes = Dictionary(
       uniqueKeysWithValues: hosts.map { host -> (String, [Probe]) in
         let files = [ProbeAnswers.askingFolder, host.layout.pauseRecord].map { Probe.file(path: $0, limit: 0) }
         return (host.name, [RunningEtcd.probe] + files)
       })
-    let answers = await within(.seconds(6)) { await run.look(probes) }
+    let answers = await within(.seconds(4)) { await run.look(probes) }
     return hosts.map { host in
       var patient = Patient(
         name: host.name, host: host, failure: unreachable.first { $0.host == host.name },
         peer: isConfigured ? host.peerEndpoint : nil, dataFolder: host.layout.dataFolder)
+      patient.isLate = hasWaited && patient.failure?.isOfLostHost == true
       switch answers.first(where: { $0.host == host })?.seen {
       case .success(let seen)?: patient.take(seen, isConfigured: isConfigured)
       case .failure(var failure)?:
         if failure.subject == .connection(.cancelled) {
+          patient.isLate = true
           failure = RunFailure(
             host: host.name, code: .transportTimedOut, what: "cannot look at \(host.name)",
-            why: "a short command did not end within 6 s")
+            why: "a short command did not end within 4 s")
         }
         patient.failure = failure
       case nil: break
@@ -113,6 +120,8 @@ package struct Patient: Sendable {
         endpoint: access.clientEndpoint, path: path, body: body, certificate: pair.certificate, key: pair.key,
         authority: pair.authority))
   }
+
+  func alarmsRequest(id: String) -> Probe? { request("/v3/maintenance/alarm", body: #"{"action":"GET"}"#, id: id) }
 
   /// The request for the member's metrics: to a plain listener if it has one.
   func metricsRequest(id: String) -> Probe? {

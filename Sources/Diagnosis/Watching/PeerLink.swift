@@ -16,8 +16,8 @@ struct PeerLink: Sendable {
   /// The share of lost segments; nil if too few were sent to tell.
   var loss: Double? { segments.flatMap { $0.sent >= 20 || $0.lost >= 3 ? $0.lost / max($0.sent, $0.lost) : nil } }
 
-  /// One or two lost segments are normal.
-  var isLossy: Bool { (segments?.lost ?? 0) >= 3 && (loss ?? 0) >= 0.01 }
+  /// Whether 1 % of the segments or more were lost.
+  var isLossy: Bool { (loss ?? 0) >= 0.01 }
 
   /// Whether a round trip takes half a member's heartbeat or more.
   func isSlow(for member: Patient) -> Bool { (roundTrip ?? 0) >= member.heartbeat / 2 }

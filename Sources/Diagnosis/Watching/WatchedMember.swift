@@ -6,6 +6,8 @@ struct WatchedMember: Sendable {
   var activity: HostActivity?
   /// The metrics at the start, and at the end.
   var earlier: MemberMetrics?, metrics: MemberMetrics?
+  /// Why its host cannot ask it for them; nil: it can.
+  var whyNotAsked: String?
   var log: MemberLogLines?
   var alarms: [EtcdAlarm]?
   /// The members that it knows of.

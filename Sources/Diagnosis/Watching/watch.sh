@@ -37,6 +37,15 @@ cgroups() {
   done <"/proc/$1/cgroup"
 } 2>/dev/null
 
+# ADDRESS PORT: connects once, and prints the status, the seconds, and the error.
+link() {
+  # shellcheck disable=SC2016 # for bash
+  said=$(timeout 1.3 bash -c 'TIMEFORMAT=%3R; time : 3<>"/dev/tcp/$0/$1"' "$1" "$2" 2>&1)
+  status=$?
+  echo "link $1 $2 $status ${said##*[!0-9.]} $(printf '%s\n' "$said" | sed -n '1s/.*: //p')"
+  return $status
+}
+
 case $verb in
   reading) # PID DATA_FOLDER SOCKETS [last]: counters of the host, and of etcd if there is a PID
     pid=$1 data=$2
@@ -59,26 +68,30 @@ case $verb in
     # A thread that waits for a disk now, and has not run a second later, is stuck.
     [ -n "${4:-}" ] && printf '%s\n' "$own" | grep -q ' D$' && sleep 1 && threads "$pid" later
     ;;
-  links) # (ADDRESS PORT)...: connects to each three times, and prints the status, the seconds, and the error
+  links) # (ADDRESS PORT)...: connects to each some times
     command -v bash >/dev/null || exit 0
     while [ $# -gt 1 ]; do
-      for _ in 1 2 3; do
-        # shellcheck disable=SC2016 # for bash
-        said=$(timeout 1.3 bash -c 'TIMEFORMAT=%3R; time : 3<>"/dev/tcp/$0/$1"' "$1" "$2" 2>&1)
-        status=$?
-        echo "link $1 $2 $status ${said##*[!0-9.]} $(printf '%s\n' "$said" | sed -n '1s/.*: //p')"
-      done &
+      if ! { link "$1" "$2" && link "$1" "$2" && link "$1" "$2"; }; then
+        # Many at once tell a link that loses packets from one that is cut.
+        for _ in 1 2 3 4 5 6; do link "$1" "$2" & done
+        wait
+      fi &
       shift 2
     done
     wait
     ;;
-  log) # PID POD PHRASES: the last lines of etcd's log that have one of the phrases. POD is 1 for a static pod
+  log) # PID POD PATTERN PATTERN: for each pattern, the last lines of etcd's log that match. POD is 1 for a static pod
     echo "zone $(date +%z)"
     file=/proc/$1/fd/2
     # shellcheck disable=SC2012 # the kubelet chooses these names
     [ "$2" != 1 ] || file=$(ls -t /var/log/pods/*/etcd/*.log | head -n 1)
-    if [ -f "$file" ]; then tail -n 20000 "$file"; else journalctl -q -o short-unix -n 20000 "_PID=$1"; fi |
-      sed -n -E -e '1s/.*/readable/p' -e "/$3/s/^(.{0,500}).*/line \\1/p" | { read -r first && echo "$first" && tail -n 1000; }
+    if [ -f "$file" ]; then tail -n 20000 "$file"; else journalctl -q -b -o short-unix -n 5000 "_PID=$1"; fi | {
+      read -r _ && echo readable
+      found=$(grep -aE -e "$3" -e "$4")
+      for phrases in "$3" "$4"; do
+        printf '%s\n' "$found" | grep -aE "$phrases" | tail -n 100 | cut -c -500 | sed 's/^/line /'
+      done
+    }
     ;;
   disk) # DATA_FOLDER: appends of 2300 bytes with fdatasync, as etcd's log gets them, for eight seconds or 2000 times
     folder=$1

@@ -283,7 +283,7 @@ extension OnTheLab {
     /// every host, and no metrics listener.
     ///
     /// - Parameter isPlain: If not, etcd reads a configuration file, with names in its URLs and a listener without TLS.
-    private func foundUnits(isPlain: Bool = true) async throws {
+    func foundUnits(isPlain: Bool = true) async throws {
       let list = Lab.hosts.enumerated().map {
         "etcd\($0 + 1)=https://\(isPlain ? $1.address : $1.name + ".etcd.test"):2380"
       }
