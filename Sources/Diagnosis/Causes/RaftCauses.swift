@@ -9,11 +9,11 @@ struct RaftCauses {
   }
 
   private var noLeader: Cause? {
-    let alone = watch.members.filter { $0.metrics?.known.hasLeader == false && $0.earlier?.known.hasLeader != true }
+    let alone = watch.members.filter { $0.metrics?.known.hasLeader == false }
     guard !alone.isEmpty else { return nil }
     return Cause(
       kind: .noLeader, hosts: alone.map(\.name), what: "there is no leader, so writes fail",
-      evidence: ["none was known at the start of the watch, nor at its end"],
+      evidence: ["none was known at the end of the watch"],
       limit: "more than half of the members must reach each other",
       fix: "bring back the members that are missing; see their logs")
   }

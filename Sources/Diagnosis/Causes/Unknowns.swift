@@ -19,7 +19,7 @@ extension ClusterWatch {
         $0.times(of: .fsync)?.count == 0 && $0.activity?.isStalled != true
       },
       missing("the disk's own speed", "syncs were slow, but the processors were never idle, which slows them too") {
-        DiskCauses(member: $0).isInDoubt
+        DiskCauses(member: $0).isInDoubt && $0.activity?.isStalled != true
       },
       missing("processor, memory and disk", "the host did not answer in 4 s") { $0.activity == nil },
       missing("the wait for a processor", "the kernel has no scheduler statistics") {

@@ -15,7 +15,7 @@ extension OnTheLab {
       var ending: Program.Ending
     }
 
-    private static let login = [
+    fileprivate static let login = [
       "--identity-file", Lab.cache + "/id_ed25519", "--with", "agent=false", "--with",
       "knownHosts=\(Lab.folder)/known_hosts",
     ]
@@ -161,6 +161,17 @@ extension OnTheLab {
       try await expect("partition etcd3", under: "host2 partition", by: someone, logins + Self.login)
       let one = try await diagnose("one host of three", someone, logins.prefix(1) + Self.login)
       #expect(one.ending.output.contains("the members etcd2, etcd3: their hosts"), "\(one.ending.everything)")
+    }
+  }
+
+  /// `doctor` on a control plane that Quorate did not make.
+  @Suite(.long, .needsNodes) struct KubernetesDiagnosed {
+    @Test func `Without a configuration, kubeadm's stacked etcd is read`() async throws {
+      let someone = try await Lab.blank()
+      try await Lab.call("control-plane", "--stacked", "cp0")
+      let ending = try await someone.start(["doctor", "ubuntu@\(Lab.nodes[0].address)"] + Diagnoses.login).ended()
+      #expect(ending.output.contains(/cp0 +leader +3\.\d+\.\d+ +</), "\(ending.everything)")
+      #expect(!ending.output.contains(/error:|unknown: (etcd's|alarms)/), "\(ending.everything)")
     }
   }
 }
