@@ -40,7 +40,7 @@ package struct Patient: Sendable {
         return (host.name, [RunningEtcd.probe] + files)
       })
     let answers = await within(.seconds(4)) { await run.look(probes) }
-    return hosts.map { host in
+    let patients = hosts.map { host in
       var patient = Patient(
         name: host.name, host: host, failure: unreachable.first { $0.host == host.name },
         peer: isConfigured ? host.peerEndpoint : nil, dataFolder: host.layout.dataFolder)
@@ -59,6 +59,19 @@ package struct Patient: Sendable {
       }
       return patient
     }
+    // A host that cannot say which member it has may be in the others' flags.
+    let entries = patients.flatMap { ($0.flags["initial-cluster"] ?? "").split(separator: ",") }
+    return patients.map { $0.peer == nil && $0.process == nil ? $0.identified(among: entries) : $0 }
+  }
+
+  /// The same with the name and the peer address of the entry `NAME=URL` that has its login's address.
+  private func identified(among entries: [Substring]) -> Patient {
+    var patient = self
+    for parts in entries.map({ $0.split(separator: "=", maxSplits: 1) }) where parts.count == 2 {
+      guard let peer = NetworkEndpoint(url: String(parts[1])), peer.address == IPAddress(host.name) else { continue }
+      (patient.name, patient.peer) = (HostWords.printable(String(parts[0])), peer)
+    }
+    return patient
   }
 
   private mutating func take(_ seen: ObservedHost, isConfigured: Bool) {

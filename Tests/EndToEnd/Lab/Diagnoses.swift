@@ -161,6 +161,8 @@ extension OnTheLab {
       try await expect("partition etcd3", under: "host2 partition", by: someone, logins + Self.login)
       let one = try await diagnose("one host of three", someone, logins.prefix(1) + Self.login)
       #expect(one.ending.output.contains("the members etcd2, etcd3: their hosts"), "\(one.ending.everything)")
+      try await Lab.call("power-cut", "host1")
+      try await expect("host-down etcd2", by: someone, logins + Self.login)
     }
   }
 
