@@ -21,11 +21,12 @@ import Testing
       try #require(try await someone.quorate("plan", "-f", "staging.yaml", "--out", "p.json").status == 0)
       for options in [
         ["-e", "nosuch"], ["-f", "/nonexistent.yaml"], ["-f", "cluster.yaml"], ["--plugin-dir", "home"],
-        ["--install"],
       ] {
         let apply = try await someone.start(["apply", "--plan", "p.json", "--yes"] + options).ended()
         #expect(apply.status == 64 && apply.errorOutput.contains("another configuration"), "\(apply.everything)")
       }
+      let installing = try await someone.quorate("apply", "--plan", "p.json", "--yes", "--install")
+      #expect(installing.status == 64 && installing.errorOutput.contains("made without"), "\(installing.everything)")
       #expect(!FileManager.default.fileExists(atPath: laptop.root(0)))
       #expect(try await someone.quorate("apply", "--plan", "p.json", "-f", "staging.yaml", "--dry-run").status == 0)
     }

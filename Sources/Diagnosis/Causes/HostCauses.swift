@@ -91,8 +91,7 @@ struct HostCauses {
         "in \(activity.seconds.latencyText) its threads ran for \(ran.latencyText), and waited \(waited.latencyText) for a "
           + "processor: \((waited / max(1, turns)).latencyText) each time")
       if let hog = activity.busiest(by: \.seconds), hog.rate >= 0.1 {
-        evidence.append(
-          "\(hog.label) used \(hog.rate.percentText) of a processor")
+        evidence.append("\(hog.label) used \(hog.rate.percentText) of a processor")
       }
       if fix.isEmpty { fix.append("move other programs off the host, or give it more processors") }
     }

@@ -139,7 +139,7 @@ extension OnTheLab {
       _ = try await Lab.run(load("fill", "/registry/pods/shop/web-", "5000", "5000", "4000"))
       let slowest = try await slowestWrite(rate: 100) { try await tenRuns("busy") }
       print("doctor: the slowest write beside ten runs took \(slowest) s")
-      // It is 0.1 s on idle cores.
+      // `make bench` holds it against 0.1 s, on an idle machine.
       #expect(slowest < 1)
     }
 

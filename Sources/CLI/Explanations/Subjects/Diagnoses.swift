@@ -54,6 +54,10 @@ extension ExplanationSubject {
       A member has not applied entries that the leader had seconds before.
       fix: If it has just started, wait. Otherwise check its disk and its network.
 
+      doctor.large-reads
+      Clients read large amounts of data from a member, and its requests are slow.
+      fix: Find the client that lists so much: etcd's log names the keys, and kube-apiserver's audit log the user.
+
       doctor.little-room
       The disk of the data folder has too little room to defragment the database.
       fix: Free space on that disk, or enlarge it.
@@ -90,6 +94,10 @@ extension ExplanationSubject {
       Members know no leader, and nothing that was measured explains it.
       fix: Bring back the members that are missing, and read their logs.
 
+      doctor.open-files
+      etcd uses 80 % of the file descriptors that it may have. Each connection takes one.
+      fix: Find the client with the most connections, or raise the limit.
+
       doctor.partition
       A member's host cannot connect to the peer port of another member that runs.
       fix: Allow that port between all members, in both directions.
@@ -118,6 +126,11 @@ extension ExplanationSubject {
       Too many of etcd's fsyncs or commits take longer than etcd allows for.
       fix: Give etcd a faster disk, or one of its own.
 
+      doctor.slow-host
+      The other members reach the host, but it did not answer this machine in time.
+      fix: Check its processors and memory on its console. If they are fine, check the network between this machine
+      and it.
+
       doctor.stalled-disk
       etcd has waited for one disk operation for more than a second.
       fix: Look at `dmesg` on the host, and check for a frozen file system or a detached volume.
@@ -131,7 +144,8 @@ extension ExplanationSubject {
       fix: Its log names the requests. Large lists are the usual reason.
 
       upkeep.changed
-      A member was paused or failed between upkeep's look and its plan, so the task was not begun.
+      Since upkeep looked, a member has failed or was paused, upkeep was switched off, or another run has begun.
+      The task was not started.
       fix: See `quorate health`. A later run tries again.
 
       upkeep.full
