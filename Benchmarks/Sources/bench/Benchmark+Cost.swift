@@ -27,7 +27,7 @@ extension Benchmark {
     figures: [Figure(title: "now / c080bfc2", unit: "", limit: 0.5) { ratio($0("now", "wall"), $0("before", "wall")) }])
 
   private static func looking(_ size: Int) -> Benchmark {
-    let verbs = ["health", "status", "alarms"]
+    let verbs = ["health", "status", "alarms", "doctor"]
     return Benchmark(
       name: "looking-\(size)", title: "the slowest write to any member, \(size) MB",
       series: [Series(title: "idle", series: "idle", metric: "slowest", digits: 3)]
