@@ -1,6 +1,8 @@
 /// docs/reference/events.md: every object that `--output json` prints.
 enum EventsPage {
-  static let sections: [PrintedObject.Section] = [.everywhere, .runs, .plans, .looks, .diagnoses, .files, .plugins, .journals]
+  static let sections: [PrintedObject.Section] = [
+    .everywhere, .runs, .plans, .looks, .diagnoses, .files, .plugins, .journals,
+  ]
 
   static var text: String { opening + sections.map(section).joined() }
 

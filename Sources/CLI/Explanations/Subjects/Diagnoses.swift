@@ -1,6 +1,7 @@
 extension ExplanationSubject {
   static let diagnoses = ExplanationSubject(
-    title: "`doctor` and `upkeep`", about: "The causes that `quorate doctor` names, and what `quorate upkeep` leaves to you.",
+    title: "`doctor` and `upkeep`",
+    about: "The causes that `quorate doctor` names, and what `quorate upkeep` leaves to you.",
     text: """
       doctor.alarm
       An alarm is active, and the cluster takes no writes.
