@@ -77,6 +77,8 @@ public struct Diagnosis: Sendable {
       }
       if let index = able.first(where: { isNear(roots[$0], symptom) }) ?? able.first {
         roots[index].symptoms.append(symptom)
+        // An alarm outlasts its cause.
+        if symptom.kind == .alarm { roots[index].fix += ". Writes fail until the alarm is cleared: quorate alarms" }
       } else {
         roots.append(symptom)
       }

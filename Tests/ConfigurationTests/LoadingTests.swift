@@ -132,6 +132,11 @@ import Testing
     #expect(spec.extraArguments == [EtcdArgument(name: "log-level", value: "debug")])
   }
 
+  @Test(arguments: ["backupEvery: 6h, encrypt: ", "backupEvery: , renew: true", "defrag: "])
+  func `A key of upkeep without a value does not turn its task off`(policy: String) {
+    #expect(load(document("upkeep: {\(policy)}")).findings.map(\.code) == ["config.upkeep"])
+  }
+
   @Test func `Metrics on the network add each host's address to its listeners`() throws {
     let spec = try #require(load(document("etcd: {metrics: network}")).spec)
     for host in spec.hosts {

@@ -53,6 +53,12 @@ import Testing
     terms.map { "raft.node: 1a elected leader 2b at term \($0)" }
   }
 
+  @Test func `A member whose process ended during the watch is not called healthy, although a new one answers`() throws
+  {
+    let successor = "process 8 (etcd) S 1 0 0 0 0 0 0 0 0 0 100 50 0 0 20 0 1 0 500 0"
+    #expect(try outline(diagnosis(member("a"), member("b", reading: successor))) == ["memberDown b"])
+  }
+
   @Test(arguments: [
     ("VmRSS: 100000 kB\nVmSwap: 50000 kB", "memory b [slowDisk]"),
     ("VmRSS: 100000 kB\nMemTotal: 8000000 kB\nMemAvailable: 90000 kB", "memory b [slowDisk]"),

@@ -105,6 +105,8 @@ import Testing
       try await site.succeed("upkeep", "off", "--reason", "it's $HOME")
       #expect(try await site.upkeep(usual, by: colleague, is: 2, "backup held", "proof held").isEmpty)
       #expect(try await colleague.quorate("upkeep").output.contains(": it's $HOME. To switch it on"))
+      let beat = #"always: [{command: [sh, -c, 'echo $QUORATE_OUTCOME >told']}]"#
+      #expect(try await site.upkeep(beat, is: 2) == "waiting\n")
       try #require(try await colleague.quorate("upkeep", "on").status == 0)
 
       try await laptop.forge(0, validity: site.ending)

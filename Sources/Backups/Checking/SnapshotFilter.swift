@@ -33,7 +33,7 @@ final class SnapshotFilter: Sendable {
     case .failure(let error):
       throw RunFailure(
         code: .snapshotCommand, what: "cannot start \(program)", why: error.text,
-        fix: "install it, or correct --through")
+        fix: "install it, or correct its name")
     }
     let (stream, continuation) = AsyncStream.makeStream(of: Result<Void, RunFailure>.self)
     done = stream

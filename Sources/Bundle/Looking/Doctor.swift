@@ -58,7 +58,8 @@ extension ManagedCluster {
   ) async throws(ClusterProblem) -> (controls: [SecurityControl], failures: [RunFailure]) {
     try await withPatients { managed, patients in
       let audit = await SecurityAudit(of: patients, by: managed.run)
-      let (usage, why) = try await usage(reading, from: patients.compactMap(\.access).last, by: managed.run)
+      let source = await ClusterWatch.servingMember(among: patients, by: managed.run)
+      let (usage, why) = try await usage(reading, from: source, by: managed.run)
       return (audit.controls(usage: usage, orElse: why), patients.compactMap(\.whyUnchecked))
     }
   }

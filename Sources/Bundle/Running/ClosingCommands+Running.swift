@@ -25,14 +25,17 @@ extension ManagedCluster {
 
   /// Runs all of the commands that are due, even if one fails.
   ///
-  /// - Parameter problem: Why the run failed; nil: it did not.
+  /// - Parameters:
+  ///   - problem: Why the run failed; nil: it did not.
+  ///   - alerts: Whether `onFailure` runs for that problem.
   /// - Returns: The failures of those that may not fail.
   func run(
-    _ closing: ClosingCommands?, after goal: String, problem: ClusterProblem?, report: RunReport? = nil
+    _ closing: ClosingCommands?, after goal: String, problem: ClusterProblem?, report: RunReport? = nil,
+    alerts: Bool = true
   ) async -> [RunFailure] {
     guard let closing, !isDryRun else { return [] }
     var failures: [RunFailure] = []
-    for own in (problem == nil ? [] : closing.onFailure) + closing.always {
+    for own in (problem == nil || !alerts ? [] : closing.onFailure) + closing.always {
       var command = own.operatorCommand(after: report, of: spec)
       command.variables.merge(variables(after: goal, problem)) { $1 }
       // A run that was cancelled gets them too, so another task runs them.

@@ -15,9 +15,12 @@ extension ManagedCluster {
       warn([], await run(policy.closing, after: "upkeep", problem: error))
       throw error
     }
-    // Somebody is at work on the cluster then, and knows how it is.
-    let problem = report.offNote == nil ? report.problems.first { $0.cause != .waiting } : nil
-    let failures = await run(policy.closing, after: "upkeep", problem: problem)
+    let failure = report.problems.first { $0.cause != .waiting }
+    let held = report.verdict == .due ? ClusterProblem(.unchanged, cause: .waiting) : nil
+    // While upkeep is off, somebody is at work on the cluster, and knows how it is.
+    let failures = await run(
+      policy.closing, after: "upkeep", problem: failure ?? report.problems.first ?? held,
+      alerts: failure != nil && report.offNote == nil)
     if !failures.isEmpty { report.problems.append(ClusterProblem(failures, now: "")) }
     return report
   }

@@ -128,7 +128,7 @@ struct UpkeepDecision: Sendable {
           .error, code: "upkeep.gave-up",
           what: "`\(task.name)` has failed \(failed == 1 ? "once" : "\(failed) times") in 24 hours, and is held back",
           why: why,
-          fix: "see why: quorate \(task == .renew ? "certs renew" : "defrag"). Then reset the count: quorate upkeep on")
+          fix: "see why: quorate runs. Then reset the count: quorate upkeep on")
       )
     } else if task.disturbs, items.contains(where: { $0.task.disturbs && $0.outcome == .due }) {
       (item.outcome, item.text) = (.later, "\(why); it is left to the next run")

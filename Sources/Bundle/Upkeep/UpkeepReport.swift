@@ -38,7 +38,8 @@ extension UpkeepReport: JudgedReport {
   /// Broken if a task has failed, or the cluster needs a person. Due if a task was held back.
   public var verdict: ClusterVerdict {
     let verdicts = problems.map { $0.cause == .failed ? ClusterVerdict.broken : .incomplete($0.cause) }
-    return verdicts.min { $0.rank < $1.rank } ?? (items.contains { $0.outcome == .held } ? .due : .good)
+    return verdicts.min { $0.rank < $1.rank }
+      ?? (offNote != nil || items.contains { $0.outcome == .held } ? .due : .good)
   }
 
   /// The findings of its problems.

@@ -118,6 +118,12 @@ struct UpkeepRun {
 
   private mutating func backUp() async throws(ClusterProblem) {
     do { snapshot = try await cluster.saveSnapshot(through: policy.encrypt) } catch {
+      // Another run is taking it.
+      if error.findings.contains(where: { $0.code == "snapshot.busy" }) {
+        var busy = error
+        busy.cause = .waiting
+        throw busy
+      }
       if error.state == .unfinished { await noteUnlistedBackup() }
       // Snapshots that the store did not take wait on this machine, and must not fill its disk.
       if error.state == .unfinished, policy.keep != nil,

@@ -46,7 +46,10 @@ struct MemberBoard {
     }
     let quorum =
       health.isQuorumUnknown == true || health.voters == 0
-      ? "quorum unknown" : "quorum \(health.healthyVoters) of \(health.voters): \(health.marginText)"
+      ? "quorum unknown"
+      : health.hasQuorum
+        ? "quorum \(health.healthyVoters) of \(health.voters): \(health.marginText)"
+        : "no quorum: \(health.quorum) of \(health.voters) must run and reach each other"
     let time = ThisMachine.moment().text.dropFirst(11).prefix(8)
     let alarms = Set(health.alarms.map(\.kind.rawValue)).sorted().map { console.styled("alarm: \($0)", .red) }
     return ["\(shortened(cluster, to: 60)) at \(time) UTC"] + table(rows) + [quorum] + alarms

@@ -37,6 +37,12 @@ struct HostCauses {
         kind: .memberDown, hosts: [name], what: "etcd is not running", evidence: ["the host has no such process"],
         fix: "see its log on the host. With a configuration, quorate health says why it ended")
     }
+    if member.activity?.hasEnded == true {
+      return Cause(
+        kind: .memberDown, hosts: [name], what: "etcd ended during the watch",
+        evidence: ["process \(process) is gone" + (member.metrics == nil ? "" : ", and a new one answers")],
+        fix: "unless somebody restarted it, see its log on the host, and dmesg for a lack of memory")
+    }
     if member.activity?.isSuspended == true {
       return Cause(
         kind: .suspended, hosts: [name], what: "etcd's process is suspended", evidence: ["none of its threads can run"],

@@ -20,7 +20,10 @@ struct RaftCauses {
 
   /// etcd's own alert takes four changes in 15 minutes. A leader that hands over, as before a restart, does not count.
   private var elections: Cause? {
-    let recent = watch.elections.filter { !$0.isTransfer && $0.election.time > watch.now.advanced(bySeconds: -900) }
+    // Term 2 is a new cluster's first.
+    let recent = watch.elections.filter {
+      !$0.isTransfer && $0.election.term != 2 && $0.election.time > watch.now.advanced(bySeconds: -900)
+    }
     let meanwhile = watch.members.compactMap { $0.rise(of: "etcd_server_leader_changes_seen_total") }.max() ?? 0
     guard recent.count >= 4 || meanwhile >= 2 else { return nil }
     let times = recent.suffix(6).map { String($0.election.time.text.dropFirst(11).prefix(8)) }

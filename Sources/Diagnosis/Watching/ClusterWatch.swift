@@ -83,6 +83,19 @@ package struct ClusterWatch: Sendable {
     return ClusterWatch(members: members, links: links(between: members, linkLines), now: now())
   }
 
+  /// A member that has a leader and can give a snapshot; nil if none says so in time.
+  package static func servingMember(among patients: [Patient], by run: ClusterRun) async -> HostSpec? {
+    let able = patients.filter { $0.access != nil }
+    let asked = able.compactMap { patient in patient.metricsRequest(id: "metrics").map { (patient.host.name, [$0]) } }
+    let answers = await within(.seconds(3)) { await run.look(Dictionary(uniqueKeysWithValues: asked)) }
+    var serving: [String] = []
+    for case (let host, .success(let seen)) in answers {
+      guard case .http(200, let body)? = seen.answers.byKey["metrics"] else { continue }
+      if MemberMetrics(body)?.known.hasLeader == true { serving.append(host.name) }
+    }
+    return able.last { serving.contains($0.host.name) }?.access
+  }
+
   private static func links(between members: [WatchedMember], _ attempts: Answers) -> [PeerLink] {
     members.flatMap { from in
       members.filter { $0.name != from.name }.map { to in

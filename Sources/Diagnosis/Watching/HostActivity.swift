@@ -12,6 +12,9 @@ struct HostActivity: Sendable {
   /// How long etcd has run, in seconds.
   var age: Double? { process.flatMap { after.processes[$0] }.map { after.uptime - $0.start } }
 
+  /// Whether etcd's process has ended by the second reading.
+  var hasEnded: Bool { process.map { after.processes[$0] == nil && !after.processes.isEmpty } == true }
+
   /// Whether a signal or a frozen cgroup has stopped all of etcd. In a frozen cgroup v2, threads seem to sleep.
   var isSuspended: Bool {
     !after.threads.isEmpty

@@ -52,7 +52,8 @@ package struct Patient: Sendable {
           patient.isLate = true
           failure = RunFailure(
             host: host.name, code: .transportTimedOut, what: "cannot look at \(host.name)",
-            why: "a short command did not end within 4 s")
+            why: "a short command did not end within 4 s",
+            fix: "check whether the host, or this machine, is overloaded; then try again")
         }
         patient.failure = failure
       case nil: break
