@@ -134,7 +134,7 @@ import Testing
 
   @Test(arguments: ["backupEvery: 6h, encrypt: ", "backupEvery: , renew: true", "defrag: "])
   func `A key of upkeep without a value does not turn its task off`(policy: String) {
-    #expect(load(document("upkeep: {\(policy)}")).findings.map(\.code) == ["config.upkeep"])
+    #expect(load(document("upkeep: {\(policy)}")).findings.map(\.code) == ["config.missing-value"])
   }
 
   @Test func `Metrics on the network add each host's address to its listeners`() throws {

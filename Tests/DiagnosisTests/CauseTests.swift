@@ -99,7 +99,7 @@ import Testing
   }
 
   @Test func `Elections are a cause only if nothing explains them, and handovers do not count`() throws {
-    let voter = try member("a", log: elections(2...5))
+    let voter = try member("a", log: elections(3...6))
     #expect(outline(diagnosis(voter)) == ["elections"])
     #expect(outline(diagnosis(voter, try member("b", fsync: 2))) == ["slowDisk b [elections]"])
     let heir = try member("b", log: ["2b [term 4] received MsgTimeoutNow from 1a and starts an election"])

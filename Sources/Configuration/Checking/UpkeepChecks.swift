@@ -22,13 +22,6 @@ extension SpecAssembly {
       }
     }
     policy.defragmentation = content["defrag"].object.map { _ in defragmentation(of: content["defrag"]) }
-    // A key without a value would silently turn its task off, or the encryption.
-    for key in ["backupEvery", "proveEvery", "encrypt", "decrypt", "defrag"]
-    where content[key] == .null && positions["spec.upkeep.\(key)"] != nil {
-      reject(
-        key, "has no usable value",
-        fix: "write \(key == "defrag" ? "`{}` for the usual rule" : "one"), or remove the key")
-    }
     for key in ["keep", "encrypt"] where content[key] != .null && positions["spec.upkeep.backupEvery"] == nil {
       reject(key, "has no effect", why: "no snapshot is taken", fix: "add `backupEvery: 6h`, or remove it")
     }
