@@ -31,7 +31,9 @@ let package = Package(
     .target(
       name: "QuorateCore", dependencies: ["QuoratePlan", "QuorateContracts", "QuorateKubeadm", "QuorateEtcdAPI"],
       path: "Sources/Core",
-      resources: ["Host/program.sh", "Host/restore.sh", "ControlPlane/control-plane.sh"].map { .embedInCode($0) },
+      resources: [
+        "Host/program.sh", "Host/restore.sh", "ControlPlane/control-plane.sh", "Operations/Migrate/stacked.sh",
+      ].map { .embedInCode($0) },
       swiftSettings: settings),
     .target(
       name: "QuoratePKI", dependencies: ["QuorateContracts", "COpenSSL", "CMemoryWiping"], path: "Sources/PKI",
