@@ -9,7 +9,7 @@ extension ManagedCluster {
     let goal = request.goal.rawValue
     let change: ClusterChange
     do { change = try await withRun(for: request, body) } catch {
-      // Whoever mistyped an argument, or said no, knows of it.
+      // A usage error or a declined plan needs no alert: the user has just seen it.
       if ![.usage, .notApproved].contains(error.cause) {
         let failures = await run(pipeline?.closing, after: goal, problem: error, report: error.report)
         warn(failures.map { Finding(.warning, code: $0.code, what: $0.what, why: $0.why) })

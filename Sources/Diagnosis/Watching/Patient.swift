@@ -1,7 +1,7 @@
 internal import QuorateConfiguration
 package import QuorateCore
 
-/// A host, and the etcd that runs there, whoever started it.
+/// A host and the etcd that runs there, whether or not Quorate set it up.
 package struct Patient: Sendable {
   /// The member's name; that of the login if no member runs there.
   package var name: String
