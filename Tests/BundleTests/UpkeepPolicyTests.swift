@@ -38,6 +38,14 @@ import Testing
       outcomes(decision(size: 790, inUse: 100) { $0.areCertificatesDue = true }) == ["renew due", "defrag later"])
   }
 
+  @Test func `After a failed proof, a new snapshot is proven, and nothing is pruned for it`() {
+    var policy = UpkeepPolicy()
+    (policy.backupSeconds, policy.proofSeconds, policy.keep) = (6 * 3600, 24 * 3600, UpkeepPolicy.Keep())
+    var facts = UpkeepFacts(now: Self.now)
+    (facts.lastBackup, facts.isLatestRefuted) = (Self.now.advanced(bySeconds: -3600), true)
+    #expect(outcomes(UpkeepDecision(policy, facts)) == ["backup due", "proof due"])
+  }
+
   @Test func `The history is dropped only if the database would stay large`() {
     #expect(!decision(size: 850, inUse: 500).compacts)
     #expect(decision(size: 850, inUse: 700).compacts)

@@ -41,6 +41,8 @@ struct UpkeepDecision: Sendable {
     if let backup {
       add(.backup, backup)
       if policy.keep != nil { add(.prune, "after the new snapshot") }
+    } else if policy.backupSeconds != nil, facts.isLatestRefuted {
+      add(.backup, "the last snapshot failed its proof")
     }
     if backup != nil || facts.lastBackup != nil,
       let proof = policy.proofSeconds.flatMap({ age(of: facts.lastProof, "proof", ifOver: $0) })

@@ -17,6 +17,8 @@ struct UpkeepFacts: Sendable {
   var areBackupsKnown = true
   var lastBackup: Instant?
   var lastProof: Instant?
+  /// Whether a trial restore has failed since the last snapshot that counts was taken.
+  var isLatestRefuted = false
   var areCertificatesDue = false
   var databases: [Database] = []
   var record = UpkeepRecord()
@@ -29,6 +31,9 @@ extension UpkeepFacts {
     areBackupsKnown = report.backups.state.fault == nil
     lastBackup = report.backups.state.last?.takenAt
     lastProof = report.backups.state.lastProof?.triedAt
+    if let trial = report.backups.state.lastTrial, trial.failure != nil, !trial.triedAt.isFuture(at: now) {
+      isLatestRefuted = lastBackup.map { $0 <= trial.triedAt } ?? true
+    }
     databases = zip(spec.hosts, report.members).compactMap { host, member in
       guard let status = member.observation.status else { return nil }
       // etcd reports its quota from 3.6 on, and may repeat a flag that stands for the default, or for none.
