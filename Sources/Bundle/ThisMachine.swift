@@ -15,6 +15,16 @@ package enum ThisMachine {
   /// This program's own file; nil if the system does not say.
   package static var program: String? { resolved("/proc/self/exe") }
 
+  /// Whether a program is there and may be run. A name without a slash is looked for in `PATH`.
+  ///
+  /// - Parameter folder: Where a relative path starts.
+  static func hasProgram(_ name: String, from folder: String) -> Bool {
+    let places = (variable("PATH") ?? "/bin:/usr/bin").split(separator: ":").map { "\($0)/\(name)" }
+    return (name.contains("/") ? [name] : places).contains {
+      access($0.hasPrefix("/") ? $0 : "\(folder)/\($0)", X_OK) == 0
+    }
+  }
+
   /// A path without links; nil: nothing is there.
   static func resolved(_ path: String) -> String? {
     guard let resolved = realpath(path, nil) else { return nil }

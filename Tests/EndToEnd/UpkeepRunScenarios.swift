@@ -92,6 +92,12 @@ import Testing
       let missing = try await someone.quorate("upkeep")
       #expect(missing.status == 78 && missing.errorOutput.contains("`spec.upkeep` is missing"))
 
+      try someone.write(
+        site.configuration("backupEvery: 6h, encrypt: [gzipp], always: [{command: [./beat]}]"), to: "cluster.yaml")
+      let misspelled = try await someone.quorate("upkeep", "--dry-run")
+      #expect(misspelled.status == 1 && misspelled.errorOutput.contains("`gzipp` of `encrypt` cannot be run"))
+      #expect(misspelled.errorOutput.contains("`./beat` of `always`") && !misspelled.errorOutput.contains("onFailure"))
+
       let usual = "backupEvery: 6h, proveEvery: 24h, renew: true, defrag: {}, encrypt: [gzip], decrypt: [gzip, -d]"
       #expect(try await site.upkeep(usual, is: 0, "backup done", "proof done").isEmpty)
       let (first, journals) = (try site.snapshots, someone.journals)
@@ -222,6 +228,11 @@ import Testing
       try add("a")
       try add("b", encrypting: "exit 3")
       try add("c")
+      try someone.write("spec: [", to: "clusters/0.yaml")
+      let dry = try await someone.quorate("fleet", "upkeep", "clusters", "--dry-run")
+      #expect(dry.status == 78 && dry.output.contains("\n4 clusters: "), "\(dry.everything)")
+      _ = try await someone.run("rm", "clusters/0.yaml")
+
       let stopped = try await someone.quorate("fleet", "upkeep", "clusters")
       #expect(stopped.status == 1 && stopped.errorOutput.contains("1 cluster had no turn"), "\(stopped.everything)")
       #expect(stopped.output.contains(#/\nclusters/b.yaml +failed +- +backup +-\nclusters/a.yaml +good +backup /#))

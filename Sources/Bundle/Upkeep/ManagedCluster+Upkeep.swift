@@ -15,6 +15,9 @@ extension ManagedCluster {
       warn([], await run(policy.closing, after: "upkeep", problem: error))
       throw error
     }
+    if isDryRun, case let missing = missingPrograms(of: policy), !missing.isEmpty {
+      report.problems.append(ClusterProblem(.unchanged, missing))
+    }
     let failure = report.problems.first { $0.cause != .waiting }
     let held = report.verdict == .due ? ClusterProblem(.unchanged, cause: .waiting) : nil
     // While upkeep is off, somebody is at work on the cluster, and knows how it is.
@@ -23,6 +26,24 @@ extension ManagedCluster {
       alerts: failure != nil && report.offNote == nil)
     if !failures.isEmpty { report.problems.append(ClusterProblem(failures, now: "")) }
     return report
+  }
+
+  /// A dry run starts no program, and one for `onFailure` would be missed only when it is needed.
+  private func missingPrograms(of policy: UpkeepPolicy) -> [Finding] {
+    let filters = [("encrypt", policy.encrypt), ("decrypt", policy.decrypt)].map {
+      ($0, $1?.first, ThisMachine.workingFolder)
+    }
+    let hooks = [("onFailure", policy.closing.onFailure), ("always", policy.closing.always)].flatMap { key, commands in
+      commands.map { (key, $0.arguments.first, baseFolder) }
+    }
+    return (filters + hooks).compactMap { key, program, folder in
+      guard let program, !ThisMachine.hasProgram(program, from: folder) else { return nil }
+      return Finding(
+        .error, code: "upkeep.no-program", position: loaded?.positions["spec.upkeep.\(key)"],
+        what: "the program `\(HostWords.printable(program))` of `\(key)` cannot be run",
+        why: program.contains("/") ? "it is missing, or not executable" : "no folder of PATH has it",
+        fix: "install it, or write its full path. Each argument is a separate item of the list")
+    }
   }
 
   /// The configuration's policy.

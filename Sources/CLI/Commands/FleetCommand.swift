@@ -71,7 +71,7 @@ struct FleetCommand: AsyncParsableCommand {
     func run() async throws {
       let console = outputOptions.begin("fleet upkeep")
       let (fleet, secrets) = (clusters.load(), await FleetSecrets(connection))
-      let rows = await fleet.change(keepsGoing: keepGoing) { cluster in
+      let rows = await fleet.change(keepsGoing: keepGoing || dryRun) { cluster in
         console.progress("\(console.arrow) \(cluster.spec.name)")
         let journaled = dryRun ? nil : "upkeep"
         var invocation = Invocation(cluster, console, connection, journaled: journaled, skipsIdleRuns: true)

@@ -36,7 +36,7 @@ struct UpkeepCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "off", abstract: "Switches upkeep off, wherever it runs; backups too.")
 
-    @Option(name: .long, help: "Why, for whoever finds it switched off.")
+    @Option(name: .long, help: "A note that later runs print while upkeep is off.")
     var reason: String?
 
     @OptionGroup var configuration: ConfigurationOptions
