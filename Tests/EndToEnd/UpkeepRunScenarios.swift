@@ -126,6 +126,12 @@ import Testing
       // The proven one stays beside the latest.
       #expect(try site.snapshots.count == 2 && site.snapshots != second && site.snapshots.contains(first[0]))
 
+      let (count, broken) = (
+        try site.snapshots.count, "  snapshotStore: {plugin: folder, with: {address: told/store}}\n"
+      )
+      try await site.upkeep("backupEvery: 6h", also: broken, is: 1, "backup failed")
+      #expect(try site.snapshots.count == count + 1)
+
       try await laptop.stop(0)
       #expect(try await site.upkeep(usual, is: 1).contains("quorate apply starts"))
     }

@@ -21,6 +21,15 @@ package enum SnapshotFolder {
     return destination + (destination.hasSuffix("/") ? "" : "/") + SnapshotFile.name(of: cluster, at: moment) + program
   }
 
+  /// Makes a folder and its parents, unless it is there.
+  package static func make(_ folder: String) throws(RunFailure) {
+    SnapshotFile.makeFolders(folder)
+    guard !isFolder(folder), mkdir(folder, 0o700) != 0 else { return }
+    throw RunFailure(
+      code: .snapshotFile, what: "cannot make the folder \(folder)", why: String(cString: strerror(errno)),
+      fix: "check that its disk is mounted, and that you may write there")
+  }
+
   /// A path's folder and last part.
   package static func parts(of path: String) -> (folder: String, name: String) {
     guard let slash = path.lastIndex(of: "/") else { return (".", path) }

@@ -34,7 +34,7 @@ extension ManagedCluster {
       guard let destination else {
         let place = try snapshotPlace(named, running)
         let folder = try place.folder ?? ThisMachine.snapshotFolder(of: spec.name)
-        SnapshotFile.makeFolders(ThisMachine.absolute(folder))
+        try SnapshotFolder.make(ThisMachine.absolute(folder))
         let saved = try await take(to: folder.hasSuffix("/") ? folder : folder + "/", from: host, through: through)
         return NewSnapshot(saved: place.folder == nil ? try await send(saved, to: place) : saved, store: named)
       }

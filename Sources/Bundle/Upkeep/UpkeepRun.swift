@@ -124,18 +124,32 @@ struct UpkeepRun {
         busy.cause = .waiting
         throw busy
       }
-      if error.state == .unfinished { await noteUnlistedBackup() }
-      // Snapshots that the store did not take wait on this machine, and must not fill its disk.
-      if error.state == .unfinished, policy.keep != nil,
-        let folder = try? ThisMachine.snapshotFolder(of: cluster.spec.name)
-      {
-        do { try await cluster.pruneSnapshots(keeping: retention, store: folder) } catch {
-          cluster.warn(error.findings)
-        }
-      }
-      throw error
+      throw await keepingOneHere(after: error)
     }
     await noteUnlistedBackup()
+  }
+
+  /// Snapshots that the store did not take wait on this machine, and must not fill its disk.
+  private mutating func keepingOneHere(after problem: ClusterProblem) async -> ClusterProblem {
+    var problem = problem
+    guard let folder = try? ThisMachine.snapshotFolder(of: cluster.spec.name) else { return problem }
+    do {
+      // A folder store is written to directly, so there is no snapshot yet.
+      if cluster.spec.snapshotStore?.isFolderStore == true,
+        problem.findings.contains(where: { $0.subject == .snapshot(.localFile) })
+      {
+        let saved = try await cluster.saveSnapshot(store: folder, through: policy.encrypt)
+        problem = ClusterProblem(
+          .unfinished,
+          Diagnostics(
+            findings: problem.findings, now: "the snapshot was taken, and is on this machine: \(saved.address)"),
+          cause: problem.cause)
+      }
+      guard problem.state == .unfinished else { return problem }
+      await noteUnlistedBackup()
+      if policy.keep != nil { try await cluster.pruneSnapshots(keeping: retention, store: folder) }
+    } catch { cluster.warn(error.findings) }
+    return problem
   }
 
   /// Keeps later runs from taking one snapshot each while the store does not say how old the last one is.
