@@ -56,7 +56,9 @@ import Testing
       try pipelines(["bootstrap": "update"], to: someone)
       let run = ["run", "my-bootstrap", "--yes", "--accept-downtime"]
       #expect(try await notes(of: run, failing: "fill", someone) == ["drain infra0", "fill infra0"] + failed)
-      #expect(try await someone.quorate("plan").errorOutput.contains("my-bootstrap has not run `afterEach`"))
+      for verb in ["plan", "diff"] {
+        #expect(try await someone.quorate(verb).errorOutput.contains("my-bootstrap has not run `afterEach`"))
+      }
       #expect(try await notes(of: run, someone) == ["fill infra0", "after", "always done"])
       #expect(try await notes(of: run, failing: "always", someone) == ["always done"])
     }

@@ -125,6 +125,7 @@ extension ClusterRun {
     let input = try await PlanPreparation(assessment).input(of: known, for: .bootstrap, changingMembers: false)
     // kubeadm's own members are not meant to be as Quorate would make them.
     let isStacked = !StackedMembers(settings.spec.hosts, survey.observed).isEmpty
-    return (isStacked ? [] : HostComparison(input: input).drift(), input.findings)
+    let owed = OwedCommands(on: settings.spec.hosts, survey.observed).findings(on: settings.spec.hosts, besides: nil)
+    return (isStacked ? [] : HostComparison(input: input).drift(), input.findings + owed)
   }
 }
