@@ -1,6 +1,12 @@
 internal import QuoratePlan
 
 extension ConfigurationSchema {
+  /// Whether the keys of a mapping may not be left empty. In upkeep, an absent key means no backups, no encryption or no
+  /// time window, and a forgotten value must not.
+  static func needsValues(in path: String) -> Bool {
+    ["spec.upkeep", "spec.upkeep.keep", "spec.upkeep.defrag"].contains(path)
+  }
+
   /// The keys of `spec.upkeep`.
   var upkeep: SchemaObject {
     let words = SchemaType.list(of: .scalar(form: TextForm.text))

@@ -132,9 +132,14 @@ import Testing
     #expect(spec.extraArguments == [EtcdArgument(name: "log-level", value: "debug")])
   }
 
-  @Test(arguments: ["backupEvery: 6h, encrypt: ", "backupEvery: , renew: true", "defrag: "])
+  @Test(arguments: ["backupEvery: 6h, encrypt: ", "backupEvery: , renew: true", "defrag: ", "defrag: {window: }"])
   func `A key of upkeep without a value does not turn its task off`(policy: String) {
     #expect(load(document("upkeep: {\(policy)}")).findings.map(\.code) == ["config.missing-value"])
+  }
+
+  @Test(arguments: [("", "config.upkeep"), ("backupEvery: 6h, keep: {days: 7}", "config.unknown-key")])
+  func `An empty policy and a misspelled key are one error each`(policy: String, code: String) {
+    #expect(load(document("upkeep: {\(policy)}")).findings.map(\.code) == [code])
   }
 
   @Test func `Metrics on the network add each host's address to its listeners`() throws {

@@ -90,8 +90,7 @@ struct SettingsDecoder {
       guard !entry.value.isNull else {
         // In an environment, it removes the key.
         if mode == .overlay { positions.set(inner, value: entry.place, key: entry.keyPosition) }
-        // There, an absent key means no backups, or no encryption. A forgotten value must not.
-        if mode == .whole, path == "spec.upkeep" { missing(key, of: node, at: path, place: place) }
+        if mode == .whole, ConfigurationSchema.needsValues(in: path) { missing(key, of: node, at: path, place: place) }
         continue
       }
       let isSecretAround = isSecret
