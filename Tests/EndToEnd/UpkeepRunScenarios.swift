@@ -107,6 +107,11 @@ import Testing
       #expect(timer.output.contains(#""upkeep" "--file" "\#(someone.folder.path)/cluster.yaml""#))
       #expect(timer.output.contains("\nOnCalendar=*:0/15\n"), "\(timer.everything)")
 
+      let gone = try await someone.quorate("upkeep", "timer", "--remove", "--on-calendar", "daily", "-v")
+      #expect(gone.errorOutput.contains("no effect with --remove: --on-calendar, --verbose"), "\(gone.everything)")
+      let prover = try await someone.quorate("snapshot", "timer", "--prove", "--show", "--connect-timeout", "5s")
+      #expect(prover.status == 0 && prover.errorOutput.contains("no effect with --prove: --connect-timeout"))
+
       // The colleague's machine has no snapshot, so one is due there.
       try await site.succeed("upkeep", "off", "--reason", "it's $HOME")
       #expect(try await site.upkeep(usual, by: colleague, is: 2, "backup held", "proof held").isEmpty)

@@ -35,6 +35,7 @@ struct ApplyCommand: ChangingCommand {
       let folder = ThisMachine.absolute(given.file).split(separator: "/").dropLast().map { "/" + $0 }.joined()
       let saved = try SavedPlan.read(path).movedIfGone(to: folder)
       try saved.checkIsMade(from: configuration.namedReference)
+      ProblemReport(console: console).reportUnused(given.file == "-" ? ["-f -"] : [], with: "--plan")
       try saved.checkInstalls(from: installation.source(besides: saved.plan.spec.installation))
       if let planned = saved.configuration { console.names(planned.seen(from: ThisMachine.workingFolder)) }
       let cluster = try ManagedCluster(

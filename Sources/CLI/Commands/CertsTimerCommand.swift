@@ -17,8 +17,10 @@ struct CertsTimerCommand: AsyncParsableCommand {
   @OptionGroup var connection: ConnectionOptions
   @OptionGroup var outputOptions: OutputOptions
 
+  private static let usualCalendar = "*-*-* 04:30:00"
+
   @Option(name: .customLong("on-calendar"), help: "When it runs, in the format of systemd.time(7).")
-  var calendar = "*-*-* 04:30:00"
+  var calendar = usualCalendar
 
   @Flag(name: .long, help: "Before the check, replace certificates that are due, as `quorate certs renew --yes` does.")
   var renew = false
@@ -50,6 +52,10 @@ struct CertsTimerCommand: AsyncParsableCommand {
     let spec = try configuration.load(console).spec
     try await OperatorTimer.carryOut(
       timer, calendar: calendar, console: console, connection: connection,
+      settings: [
+        "--on-calendar": calendar != Self.usualCalendar, "--renew": renew, "--warn": warn != nil,
+        "--critical": critical != nil, "--textfile": textfile != nil,
+      ],
       timer: { () throws(RunFailure) in try described(spec) }
     ) { timer throws(RunFailure) in
       // Its findings do not matter here, only that its last line appears, with every host reached.

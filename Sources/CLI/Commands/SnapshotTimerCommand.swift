@@ -65,8 +65,14 @@ struct SnapshotTimerCommand: AsyncParsableCommand {
     let console = outputOptions.begin("snapshot timer")
     let spec = try configuration.load(console).spec
     let calendar = calendar ?? (prove ? "*-*-* 03:30:00" : "*-*-* 00/6:15:00")
+    if prove, !timer.remove { ProblemReport(console: console).reportUnused(connection.given, with: "--prove") }
     try await OperatorTimer.carryOut(
       timer, calendar: calendar, console: console, connection: connection,
+      settings: [
+        "--on-calendar": self.calendar != nil, "the --keep options": retention.isGiven, "--folder": folder != nil,
+        "--store": storing.store != nil, "--through": through != nil, "--etcd": etcd != nil,
+        "--install or --bundle": !release.words.isEmpty,
+      ],
       timer: { () throws(RunFailure) in
         try prove ? prover(spec, at: calendar) : described(spec, at: calendar)
       }

@@ -73,8 +73,10 @@ struct UpkeepCommand: AsyncParsableCommand {
         and without an SSH agent. If that fails, nothing is installed.
         """)
 
+    private static let usualCalendar = "*:0/15"
+
     @Option(name: .customLong("on-calendar"), help: "When it runs, in the format of systemd.time(7).")
-    var calendar = "*:0/15"
+    var calendar = usualCalendar
 
     @OptionGroup var configuration: ConfigurationOptions
     @OptionGroup var connection: ConnectionOptions
@@ -90,6 +92,7 @@ struct UpkeepCommand: AsyncParsableCommand {
       let (name, words) = (cluster.spec.name, ["upkeep"] + configuration.words + connection.words)
       try await OperatorTimer.carryOut(
         timer, calendar: calendar, console: console, connection: connection,
+        settings: ["--on-calendar": calendar != Self.usualCalendar],
         timer: { () throws(RunFailure) in
           try OperatorTimer(
             name: "quorate-upkeep-\(name)", about: "Upkeep of the etcd cluster \(name)", calendar: calendar,

@@ -48,6 +48,14 @@ struct ConnectionOptions: ParsableArguments {
     }
   }
 
+  /// The names of those that are given.
+  var given: [String] {
+    [
+      ("--connect-timeout", connectTimeout != nil), ("--ask-become-pass", askBecomePass),
+      ("--become-pass-fd", becomePassFd != nil), ("--key-pass-fd", keyPassFd != nil), ("--verbose", verbose),
+    ].filter(\.1).map(\.0)
+  }
+
   /// The options that a timer passes on.
   var words: [String] {
     (connectTimeout.map { ["--connect-timeout", "\($0.seconds)"] } ?? []) + (verbose ? ["--verbose"] : [])

@@ -70,6 +70,15 @@ struct ProblemReport {
       finding.severity.rawValue, style, finding.headline, finding.why, now, finding.fix, finding.position?.description)
   }
 
+  /// Warns of options that have no effect. Refusing them would break scripts that pass them today.
+  func reportUnused(_ options: [String], with other: String) {
+    guard !options.isEmpty else { return }
+    report(
+      Finding(
+        .warning, code: "usage.no-effect", what: "no effect with \(other): \(options.joined(separator: ", "))",
+        fix: options.count == 1 ? "leave it out" : "leave them out"))
+  }
+
   /// Shows findings in order. For people, the same finding about several hosts is shown once, with the hosts' names.
   ///
   /// - Parameter now: The state that things are in, told with the last error.

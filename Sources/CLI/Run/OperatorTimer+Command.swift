@@ -4,11 +4,13 @@ extension OperatorTimer {
   /// What a command does with a timer: shows it, takes it away, or tries what it will run and installs it.
   ///
   /// - Parameters:
+  ///   - settings: The options that say what the timer does, and whether each is given.
   ///   - timer: Describes it.
   ///   - rehearse: Tries what it will run.
   /// - Throws: The exit status, after the reason was printed.
   static func carryOut(
     _ options: TimerOptions, calendar: String, console: Console, connection: ConnectionOptions,
+    settings: KeyValuePairs<String, Bool>,
     timer: () throws(RunFailure) -> OperatorTimer,
     rehearse: (OperatorTimer) async throws(RunFailure) -> Void
   ) async throws {
@@ -24,6 +26,8 @@ extension OperatorTimer {
         return
       }
       if options.remove {
+        ProblemReport(console: console).reportUnused(
+          settings.filter(\.value).map(\.key) + connection.given, with: "--remove")
         console.progress(
           try await DetachedThread.run { () throws(RunFailure) in try timer.remove() }
             ? "\(timer.name).timer is gone." : "There was no \(timer.name).timer.")

@@ -63,7 +63,7 @@ extension PrintedObject.Section {
       - voters (whole number): How many members have a vote.
       - healthyVoters (whole number): How many of them serve.
       - needed (whole number): How many must serve.
-      - margin (whole number): How many more may fail. Below zero, so many must come back.
+      - margin (whole number): How many more may fail. Below zero, so many must come back. If `quorum` is null, this and the three counts above cover only what was seen.
       - leader (text or null): The leader's name.
       - clusterIds (list of texts): The ids of the clusters that the members are in. There should be one.
       - alarms (list of texts): The alarms that are active.

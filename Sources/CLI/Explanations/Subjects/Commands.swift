@@ -230,6 +230,10 @@ extension ExplanationSubject {
       The pipeline is for another command than the one that it was given to.
       fix: Give it to the command for its `goal`, or change that.
 
+      usage.no-effect
+      An option has no effect together with another one. The command goes on without it.
+      fix: Leave it out.
+
       usage.other-plan
       The plan given by `--plan` was saved for another command, other arguments or another configuration.
       fix: `quorate show FILE` prints it. Give it to the command that saved it.
