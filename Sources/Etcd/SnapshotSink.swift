@@ -15,6 +15,8 @@ final class SnapshotSink: BodySink {
   private static let notASnapshot = "the member sent something other than a snapshot"
 
   private let output: DescriptorIO
+  /// Whether the output is a file with a name. One without is never synced, and need not reach the disk.
+  private let isKept: Bool
   private let reader: SnapshotReader?
   private let progress: (@Sendable (Int64, Int64) -> Void)?
   private let state = Mutex(State())
@@ -37,6 +39,8 @@ final class SnapshotSink: BodySink {
   ///   - progress: Called after each piece with the bytes written and the bytes left.
   init(descriptor: Int32, reader: SnapshotReader? = nil, progress: (@Sendable (Int64, Int64) -> Void)?) {
     output = DescriptorIO(descriptor)
+    var status = stat()
+    isKept = output.isAlwaysReady && fstat(descriptor, &status) == 0 && status.st_nlink > 0
     self.reader = reader
     self.progress = progress
   }
@@ -79,7 +83,7 @@ final class SnapshotSink: BodySink {
     }
     piece.withUnsafeBytes { state.digest.take($0) }
     if let reader { piece.withUnsafeBytes { reader.take($0) } }
-    if output.isAlwaysReady, state.digest.count - state.writtenBack >= Self.writeBackSize {
+    if isKept, state.digest.count - state.writtenBack >= Self.writeBackSize {
       // Linux starts to write these pages and does not wait, so little is left for the sync at the end.
       posix_fadvise(output.descriptor, off_t(state.writtenBack), 0, POSIX_FADV_DONTNEED)
       state.writtenBack = state.digest.count

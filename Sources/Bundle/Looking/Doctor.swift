@@ -123,8 +123,10 @@ extension ManagedCluster {
         throw RunFailure(code: .snapshotFile, what: "cannot write \(path)", why: String(cString: strerror(errno)))
       }
       defer { close(file) }
+      // Without a name, it need not reach the disk, which may be a member's too.
+      unlink(path)
       _ = try await run.call(member) { try await $0.snapshot(to: file, reader: nil, progress: nil) }
-      return try await snapshotUsage(SnapshotReference(path))
+      return try await snapshotUsage(SnapshotReference("/proc/self/fd/\(file)"))
     }
   }
 }
