@@ -25,6 +25,13 @@ package enum ThisMachine {
     }
   }
 
+  /// Why no file can be made at a path; nil: one can.
+  package static func whyNotWritable(_ path: String) -> String? {
+    if access(path + "/.", F_OK) == 0 { return "it is a folder" }
+    let folder = path.lastIndex(of: "/").map { String(path[...$0]) } ?? "."
+    return access(folder, W_OK) == 0 ? nil : String(cString: strerror(errno))
+  }
+
   /// A path without links; nil: nothing is there.
   static func resolved(_ path: String) -> String? {
     guard let resolved = realpath(path, nil) else { return nil }

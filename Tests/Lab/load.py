@@ -3,6 +3,7 @@
 
 load.py fill PREFIX KEYS WRITES BYTES  writes values of BYTES bytes to KEYS keys in turn, as fast as it can, until it
                                        has made WRITES writes or the database is full
+load.py list PREFIX                    reads all keys that begin with PREFIX again and again. Prints "reading" first
 load.py steady RATE                    makes RATE small writes a second until SIGTERM. Prints "writing" after the
                                        first, and at the end their number and the seconds that the slowest took
 """
@@ -44,6 +45,16 @@ def fill(prefix: str, keys: int, writes: int, size: int) -> None:
             return
 
 
+def read_all(prefix: str) -> None:
+    member = connect()
+    bounds = {"key": prefix.encode(), "range_end": prefix.encode() + b"\xff"}
+    request = json.dumps({name: base64.b64encode(key).decode() for name, key in bounds.items()}).encode()
+    print("reading", flush=True)
+    while True:
+        member.request("POST", "/v3/kv/range", request)
+        member.getresponse().read()
+
+
 def steady(rate: int) -> None:
     signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGTERM])
     member = connect()
@@ -61,6 +72,8 @@ if __name__ == "__main__":
     match sys.argv[1:]:
         case ["fill", prefix, keys, writes, size]:
             fill(prefix, int(keys), int(writes), int(size))
+        case ["list", prefix]:
+            read_all(prefix)
         case ["steady", rate]:
             steady(int(rate))
         case _:

@@ -26,12 +26,18 @@ extension ManagedCluster {
   public func diagnose(
     for duration: Duration = .seconds(5), reading: SnapshotReading = .ifQuick
   ) async throws(ClusterProblem) -> Diagnosis {
+    // A snapshot that cannot be read is named before the watch.
+    let given: SnapshotUsage? = if case .of(let snapshot) = reading { try await snapshotUsage(snapshot) } else { nil }
     let deadline = ContinuousClock.now + duration + .seconds(8)
     return try await withPatients { managed, patients in
       emit(
         .step(
           "Watch \(patients.count == 1 ? "1 host" : "\(patients.count) hosts") for \(duration.components.seconds) s"))
       var watch = await ClusterWatch.watch(patients, for: duration, by: managed.run, now: ThisMachine.moment)
+      if let given {
+        watch.usage = given
+        return Diagnosis(watch)
+      }
       let source = watch.snapshotSource
       if case .ifQuick = reading {
         if !watch.isWorthASnapshot { return Diagnosis(watch) }

@@ -52,6 +52,9 @@ struct DoctorCommand: AsyncParsableCommand {
       throw ValidationError("Give one of --snapshot, --no-snapshot and --disk.")
     }
     if let watch, !(2...600).contains(watch.seconds) { throw ValidationError("--watch takes 2s to 10m.") }
+    if let html, let fault = ThisMachine.whyNotWritable(html) {
+      throw ValidationError("--html: cannot write \(html): \(fault).")
+    }
     if hosts.isEmpty, login.isGiven {
       throw ValidationError("--transport, --identity-file, --become and --with are for hosts that you name.")
     }
@@ -64,11 +67,14 @@ struct DoctorCommand: AsyncParsableCommand {
     let console = outputOptions.begin("doctor")
     let invocation = Invocation(try cluster(console), console, connection)
     let text = DiagnosisText(invocation: invocation)
+    if disk { return try await invocation.call { try text.show(try await $0.testDisks()) } }
+    if security {
+      return try await invocation.call { try text.show(try await $0.checkSecurity(reading: reading(.always))) }
+    }
+    let diagnosis = try await invocation.call(summarizes: true) {
+      try await $0.diagnose(for: .seconds(watch?.seconds ?? 5), reading: reading(html == nil ? .ifQuick : .always))
+    }
     try await invocation.call { cluster in
-      if disk { return try text.show(try await cluster.testDisks()) }
-      if security { return try text.show(try await cluster.checkSecurity(reading: reading(.always))) }
-      let diagnosis = try await cluster.diagnose(
-        for: .seconds(watch?.seconds ?? 5), reading: reading(html == nil ? .ifQuick : .always))
       text.show(diagnosis)
       if let html { try write(diagnosis, of: cluster.spec.name, to: html, console) }
       try text.end(diagnosis)

@@ -35,7 +35,9 @@ struct HostCauses {
     guard let process = member.patient.process else {
       return Cause(
         kind: .memberDown, hosts: [name], what: "etcd is not running", evidence: ["the host has no such process"],
-        fix: "see its log on the host. With a configuration, quorate health says why it ended")
+        fix: "see its log on the host. With a configuration, quorate health says why it ended"
+          + (watch.members.allSatisfy { $0.patient.process == nil }
+            ? ". If the cluster is not set up yet, test its disks: quorate doctor --disk" : ""))
     }
     if member.activity?.hasEnded == true {
       return Cause(

@@ -126,6 +126,30 @@ extension OnTheLab {
       try await expect("fragmentation infra0 infra1 infra2", by: someone)
     }
 
+    @Test func `A client that lists much is named, and so is a member that ends during the watch`() async throws {
+      let someone = try await Lab.founded(altering: true)
+      _ = try await Lab.run(load("fill", "/registry/pods/shop/web-", "60000", "60000", "1500"))
+      let reader = try Program(load("list", "/registry/pods/"), in: Repository.folder, environment: Lab.variables)
+      defer { reader.signal(SIGKILL) }
+      try #require(await reader.wrote("reading"))
+      try await expect("large-reads infra0", by: someone, ["--no-snapshot"])
+      reader.signal(SIGKILL)
+
+      for wrong in [["--html", "no/such.html"], ["--snapshot", "no-such.db"]] {
+        let refused = try await someone.start(["doctor"] + wrong).ended()
+        #expect(refused.status != 0 && !refused.everything.contains("Watch"), "\(refused.everything)")
+      }
+
+      let doctor = try someone.start(["doctor", "--watch", "15s", "--no-snapshot"])
+      try #require(await doctor.wrote("Watch 3 hosts"))
+      // The first reading is over when this has read the cluster too.
+      _ = try await someone.quorate("health")
+      try await Lab.call("fault", "host2", "stopped")
+      let ending = await doctor.ended()
+      try await Lab.call("fault", "off")
+      #expect(ending.status == 1 && ending.output.contains("infra2: etcd ended during"), "\(ending.everything)")
+    }
+
     @Test func `Twenty runs on a healthy cluster name no cause, and writes do not wait for them`() async throws {
       let someone = try await Lab.founded(altering: true)
       func tenRuns(_ label: String) async throws {
