@@ -44,7 +44,7 @@ public struct Diagnosis: Sendable {
     let causes = Self.ranked(Self.joined(found))
     self.causes = causes
     failures = watch.members.filter { member in !causes.contains { $0.kind == .hostDown && $0.hosts == [member.name] } }
-      .compactMap(\.patient.failure)
+      .compactMap(\.target.failure)
     unknowns = watch.unknowns
   }
 
@@ -111,7 +111,7 @@ extension Diagnosis.Member {
       role =
         known.isLeader == true
         ? "leader" : known.isLearner == true ? "learner" : known.hasLeader == true ? "follower" : "no leader"
-    } else if member.patient.failure == nil, member.patient.process == nil {
+    } else if member.target.failure == nil, member.target.process == nil {
       role = "down"
     }
   }

@@ -20,11 +20,11 @@ public struct DiskTest: Sendable, Hashable {
   public var isFastEnough: Bool { percentile99Seconds < Self.limitSeconds }
 
   /// Tests the disks of the hosts on which no etcd runs. It would slow a member down.
-  package static func run(on patients: [Patient], by run: ClusterRun) async -> (
+  package static func run(on targets: [DoctorTarget], by run: ClusterRun) async -> (
     tests: [DiskTest], failures: [RunFailure]
   ) {
-    var failures = patients.compactMap(\.failure)
-    if patients.allSatisfy({ $0.process != nil }) {
+    var failures = targets.compactMap(\.failure)
+    if targets.allSatisfy({ $0.process != nil }) {
       failures.append(
         RunFailure(
           code: "doctor.member-runs", what: "no disk was tested",
@@ -33,10 +33,10 @@ public struct DiskTest: Sendable, Hashable {
     }
     var tests: [DiskTest] = []
     // Hosts may share a disk, so they take turns.
-    for patient in patients where patient.failure == nil && patient.process == nil {
-      let probe = WatchScript.probe("disk", [patient.dataFolder], seconds: 60)
-      for (_, seen) in await run.look([patient.host.name: [probe]]) {
-        do { tests.append(try DiskTest(on: patient.name, WatchScript.lines(in: try seen.get().answers) ?? [])) } catch {
+    for target in targets where target.failure == nil && target.process == nil {
+      let probe = WatchScript.probe("disk", [target.dataFolder], seconds: 60)
+      for (_, seen) in await run.look([target.host.name: [probe]]) {
+        do { tests.append(try DiskTest(on: target.name, WatchScript.lines(in: try seen.get().answers) ?? [])) } catch {
           failures.append(error)
         }
       }

@@ -30,7 +30,7 @@ import Testing
     }
     let host = HostSpec(name: name, address: try #require(IPAddress("10.0.0.6")))
     return WatchedMember(
-      patient: Patient(name: name, host: host, process: "7", dataFolder: "/var/lib/etcd", clockOffset: clock),
+      target: DoctorTarget(name: name, host: host, process: "7", dataFolder: "/var/lib/etcd", clockOffset: clock),
       activity: HostActivity(
         before: try #require(HostReading(["uptime 100", "cpu 0 0 0 0 0 0 0 0"])),
         after: try #require(HostReading("uptime 105\n\(reading)".split(separator: "\n"))), process: "7"),

@@ -29,11 +29,11 @@ extension ManagedCluster {
     // A snapshot that cannot be read is named before the watch.
     let given: SnapshotUsage? = if case .of(let snapshot) = reading { try await snapshotUsage(snapshot) } else { nil }
     let deadline = ContinuousClock.now + duration + .seconds(8)
-    return try await withPatients { managed, patients in
+    return try await withTargets { managed, targets in
       emit(
         .step(
-          "Watch \(patients.count == 1 ? "1 host" : "\(patients.count) hosts") for \(duration.components.seconds) s"))
-      var watch = await ClusterWatch.watch(patients, for: duration, by: managed.run, now: ThisMachine.moment)
+          "Watch \(targets.count == 1 ? "1 host" : "\(targets.count) hosts") for \(duration.components.seconds) s"))
+      var watch = await ClusterWatch.watch(targets, for: duration, by: managed.run, now: ThisMachine.moment)
       if let given {
         watch.usage = given
         return Diagnosis(watch)
@@ -55,39 +55,39 @@ extension ManagedCluster {
 
   /// Tests the disks of the hosts on which no member runs, one at a time. Each takes up to eight seconds.
   public func testDisks() async throws(ClusterProblem) -> (tests: [DiskTest], failures: [RunFailure]) {
-    try await withPatients(needsMember: false) { await DiskTest.run(on: $1, by: $0.run) }
+    try await withTargets(needsMember: false) { await DiskTest.run(on: $1, by: $0.run) }
   }
 
   /// Checks the etcd controls of the CIS Kubernetes Benchmark, and in a snapshot whether Secrets are encrypted.
   public func checkSecurity(
     reading: SnapshotReading = .always
   ) async throws(ClusterProblem) -> (controls: [SecurityControl], failures: [RunFailure]) {
-    try await withPatients { managed, patients in
-      let audit = await SecurityAudit(of: patients, by: managed.run)
-      let source = await ClusterWatch.servingMember(among: patients, by: managed.run)
+    try await withTargets { managed, targets in
+      let audit = await SecurityAudit(of: targets, by: managed.run)
+      let source = await ClusterWatch.servingMember(among: targets, by: managed.run)
       let (usage, why) = try await usage(reading, from: source, by: managed.run)
-      return (audit.controls(usage: usage, orElse: why), patients.compactMap(\.whyUnchecked))
+      return (audit.controls(usage: usage, orElse: why), targets.compactMap(\.whyUnchecked))
     }
   }
 
-  private func withPatients<Value>(
-    needsMember: Bool = true, _ body: (ManagedRun, [Patient]) async throws -> Value
+  private func withTargets<Value>(
+    needsMember: Bool = true, _ body: (ManagedRun, [DoctorTarget]) async throws -> Value
   ) async throws(ClusterProblem) -> Value {
     var cluster = self
     // A host that is down must not use up the time.
     cluster.connectTimeout = connectTimeout ?? 3
     return try await cluster.withRun { managed in
-      let patients = await Patient.find(on: spec.hosts, isConfigured: !hasOnlyLogins, by: managed.run)
-      let failures = patients.compactMap(\.failure)
-      if failures.count == patients.count {
+      let targets = await DoctorTarget.find(on: spec.hosts, isConfigured: !hasOnlyLogins, by: managed.run)
+      let failures = targets.compactMap(\.failure)
+      if failures.count == targets.count {
         throw ClusterProblem(failures, cause: failures.allSatisfy(\.isOfLostHost) ? .unreachable : nil)
       }
-      if needsMember, hasOnlyLogins, failures.isEmpty, patients.allSatisfy({ $0.whyUnchecked != nil }) {
+      if needsMember, hasOnlyLogins, failures.isEmpty, targets.allSatisfy({ $0.whyUnchecked != nil }) {
         throw RunFailure(
           code: "doctor.no-etcd", what: "no etcd runs on these hosts", why: "none has a process with that name",
           fix: "name the hosts of etcd's members; to test hosts that have none yet, add --disk")
       }
-      let value = try await body(managed, patients)
+      let value = try await body(managed, targets)
       try Task.checkCancellation()
       return value
     }

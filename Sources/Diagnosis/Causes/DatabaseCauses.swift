@@ -48,7 +48,7 @@ struct DatabaseCauses {
   /// A kube-apiserver compacts every five minutes, from five minutes after its start on.
   private var history: Cause? {
     guard let member = largest, let metrics = member.metrics, let revision = metrics.known.revision,
-      (member.patient.flags["auto-compaction-retention"] ?? "0").allSatisfy({ $0 == "0" || $0.isLetter })
+      (member.target.flags["auto-compaction-retention"] ?? "0").allSatisfy({ $0 == "0" || $0.isLetter })
     else { return nil }
     let age = (member.activity?.age ?? 0).whole
     let last = metrics["etcd_debugging_mvcc_db_compaction_last"].flatMap {

@@ -4,7 +4,7 @@ internal import QuorateCore
 struct DiskCauses {
   let member: WatchedMember
 
-  private var folder: String { HostWords.printable(member.patient.dataFolder) }
+  private var folder: String { HostWords.printable(member.target.dataFolder) }
 
   var all: [Cause] { [room, stall, neighbour, networkFileSystem, isInDoubt ? nil : slowness].compactMap(\.self) }
 
@@ -43,7 +43,7 @@ struct DiskCauses {
   private var neighbour: Cause? {
     // Less than this disturbs no disk, and less than four times that is only worth naming if etcd suffers.
     let least = 5e6
-    guard let activity = member.activity, member.patient.process != nil, let writer = activity.busiest(by: \.written),
+    guard let activity = member.activity, member.target.process != nil, let writer = activity.busiest(by: \.written),
       writer.rate >= least
     else { return nil }
     // The kernel does not say where a process writes. If the device has counters, they must show it.

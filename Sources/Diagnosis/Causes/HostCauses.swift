@@ -12,7 +12,7 @@ struct HostCauses {
 
   private func absence(of member: WatchedMember) -> Cause? {
     let name = member.name
-    if let failure = member.patient.failure {
+    if let failure = member.target.failure {
       // A host that only this machine cannot reach is unknown, not down.
       let inward = watch.links(to: name)
       guard !inward.isEmpty, inward.allSatisfy({ $0.fault != nil }) else { return nil }
@@ -27,16 +27,16 @@ struct HostCauses {
         evidence: ["this machine cannot reach it: \(failure.why)"] + inward.map { "\($0.name): \($0.fault ?? "")" },
         fix: "check its console and its network. The member catches up by itself when the host is back")
     }
-    if member.patient.isPaused {
+    if member.target.isPaused {
       return Cause(
         kind: .paused, hosts: [name], what: "the member is paused", evidence: [],
         fix: "when the work on its host is done: quorate member resume \(name)")
     }
-    guard let process = member.patient.process else {
+    guard let process = member.target.process else {
       return Cause(
         kind: .memberDown, hosts: [name], what: "etcd is not running", evidence: ["the host has no such process"],
         fix: "see its log on the host. With a configuration, quorate health says why it ended"
-          + (watch.members.allSatisfy { $0.patient.process == nil }
+          + (watch.members.allSatisfy { $0.target.process == nil }
             ? ". If the cluster is not set up yet, test its disks: quorate doctor --disk" : ""))
     }
     if member.activity?.hasEnded == true {
@@ -60,8 +60,8 @@ struct HostCauses {
   /// A host that is too slow to be measured.
   private func slowness(of member: WatchedMember) -> Cause? {
     let evidence: [String]
-    if let failure = member.patient.failure {
-      guard member.patient.isLate, watch.links(to: member.name).contains(where: { $0.roundTrip != nil })
+    if let failure = member.target.failure {
+      guard member.target.isLate, watch.links(to: member.name).contains(where: { $0.roundTrip != nil })
       else { return nil }
       evidence = [failure.why, "other members can connect to it"]
     } else {
@@ -85,7 +85,7 @@ struct HostCauses {
   }
 
   static func starvation(of member: WatchedMember) -> Cause? {
-    guard let activity = member.activity, member.patient.process != nil else { return nil }
+    guard let activity = member.activity, member.target.process != nil else { return nil }
     var (evidence, fix): ([String], [String]) = ([], [])
     if activity.throttledShare >= 0.25 {
       evidence.append("a cgroup's limit stopped it in \(activity.throttledShare.percentText) of its periods")
@@ -110,7 +110,7 @@ struct HostCauses {
     guard !evidence.isEmpty else { return nil }
     return Cause(
       kind: .processor, hosts: [member.name], what: "etcd does not get enough processor time", evidence: evidence,
-      limit: "it must answer each heartbeat, every \(member.patient.heartbeat.latencyText)",
+      limit: "it must answer each heartbeat, every \(member.target.heartbeat.latencyText)",
       fix: fix.joined(separator: "; "), weight: activity.scheduling?.waited ?? 0)
   }
 
@@ -136,7 +136,7 @@ struct HostCauses {
   /// The clocks that are more than a second from the middle one.
   private var clocks: [Cause] {
     let offsets = watch.members.compactMap { member in
-      member.patient.clockOffset.map { (name: member.name, offset: $0) }
+      member.target.clockOffset.map { (name: member.name, offset: $0) }
     }
     // This machine's own clock decides between two.
     let sorted = (offsets.map(\.offset) + (offsets.count == 2 ? [0] : [])).sorted()

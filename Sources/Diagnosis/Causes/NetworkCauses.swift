@@ -8,7 +8,7 @@ struct NetworkCauses {
   /// machine from a host, so that one counts if a member reaches it.
   private var links: [PeerLink] {
     watch.links.filter { link in
-      guard watch[link.from]?.patient.process != nil, let to = watch[link.to]?.patient else { return false }
+      guard watch[link.from]?.target.process != nil, let to = watch[link.to]?.target else { return false }
       return to.process != nil || to.failure != nil && watch.links(to: link.to).contains { $0.fault == nil }
     }
   }
@@ -21,7 +21,7 @@ struct NetworkCauses {
     let cut = links.filter { $0.fault != nil }
     guard !cut.isEmpty else { return nil }
     let isOneWay = cut.allSatisfy { reverse(of: $0)?.roundTrip != nil }
-    let ports = Set(cut.compactMap { watch[$0.to]?.patient.peer?.port }).sorted().map { "\($0)" }
+    let ports = Set(cut.compactMap { watch[$0.to]?.target.peer?.port }).sorted().map { "\($0)" }
     return Cause(
       kind: .partition, hosts: blamed(for: cut, among: links),
       what: "members cannot connect to each other" + (isOneWay ? ", in one direction" : ""),
@@ -32,7 +32,7 @@ struct NetworkCauses {
   }
 
   private var delay: Cause? {
-    guard let timing = watch.members.first(where: { $0.patient.process != nil })?.patient else { return nil }
+    guard let timing = watch.members.first(where: { $0.target.process != nil })?.target else { return nil }
     // A round trip is as long from either end. If only one end finds it slow, that host was busy.
     let slow = links.filter { link in
       link.isSlow(for: timing) && reverse(of: link).map { $0.roundTrip == nil || $0.isSlow(for: timing) } != false

@@ -84,7 +84,7 @@ struct RaftCauses {
 
   /// The warnings of the last minute.
   private func logged(by member: WatchedMember) -> [Cause] {
-    let since = watch.now.advanced(bySeconds: (member.patient.clockOffset ?? 0).whole - 60)
+    let since = watch.now.advanced(bySeconds: (member.target.clockOffset ?? 0).whole - 60)
     let recent = member.log?.warnings.filter { $0.time >= since }.map(\.warning) ?? []
     func line(_ warning: MemberLogLines.Warning) -> String? {
       let count = recent.count { $0 == warning }

@@ -3,7 +3,7 @@ internal import QuorateCore
 extension ClusterWatch {
   /// What could not be measured, and why.
   var unknowns: [String] {
-    let running = members.filter { $0.patient.process != nil && $0.activity?.hasEnded != true }
+    let running = members.filter { $0.target.process != nil && $0.activity?.hasEnded != true }
     func missing(_ what: String, _ why: String, on isMissing: (WatchedMember) -> Bool) -> String? {
       let names = running.filter(isMissing).map(\.name)
       return names.isEmpty ? nil : "\(what) on \(names.joined(separator: ", ")): \(why)"

@@ -93,7 +93,7 @@ public struct DiagnosisPage {
         if let fault = link.fault { return "<td class=\"error\">\(fault)</td>" }
         let trip = link.roundTrip.map { $0 < 0.001 ? "< 1 ms" : $0.latencyText } ?? "unknown"
         let loss = link.isLossy ? ", \((link.loss ?? 0).percentText) lost" : ""
-        return "<td class=\"\(link.isLossy || link.isSlow(for: from.patient) ? "warning" : "")\">\(trip + loss)</td>"
+        return "<td class=\"\(link.isLossy || link.isSlow(for: from.target) ? "warning" : "")\">\(trip + loss)</td>"
       }
       return ["<th>from \(from.name)</th>"] + cells
     }

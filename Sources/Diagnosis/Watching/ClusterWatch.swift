@@ -16,11 +16,12 @@ package struct ClusterWatch: Sendable {
 
   /// Watches the members.
   package static func watch(
-    _ patients: [Patient], for duration: Duration, by run: ClusterRun, now: @Sendable () -> Instant
+    _ targets: [DoctorTarget], for duration: Duration, by run: ClusterRun, now: @Sendable () -> Instant
   ) async -> ClusterWatch {
-    let reached = patients.filter { $0.failure == nil }
+    let reached = targets.filter { $0.failure == nil }
     let running = reached.filter { $0.process != nil }
-    @Sendable func ask(_ some: [Patient], limit: Duration = .seconds(3), _ probes: (Patient) -> [Probe?]) async
+    @Sendable func ask(_ some: [DoctorTarget], limit: Duration = .seconds(3), _ probes: (DoctorTarget) -> [Probe?])
+      async
       -> Answers
     {
       let asked = Dictionary(uniqueKeysWithValues: some.map { ($0.host.name, probes($0).compactMap(\.self)) })
@@ -30,7 +31,7 @@ package struct ClusterWatch: Sendable {
       }
       return answers
     }
-    let ports = Set(patients.compactMap(\.peer?.port)).union([2380]).sorted()
+    let ports = Set(targets.compactMap(\.peer?.port)).union([2380]).sorted()
     let sockets = "( " + ports.map { "sport = :\($0) or dport = :\($0)" }.joined(separator: " or ") + " )"
     @Sendable func read(isLast: Bool) async -> (hosts: Answers, metrics: Answers) {
       async let hosts = ask(reached, limit: .seconds(4)) {
@@ -42,11 +43,11 @@ package struct ClusterWatch: Sendable {
     let start = ContinuousClock.now
     let first = await read(isLast: false)
     let end = max(start + duration, .now + duration / 2)
-    async let said = ask(running) { patient in
-      [patient.request("/v3/cluster/member/list", id: "list"), patient.alarmsRequest(id: "alarms")]
+    async let said = ask(running) { target in
+      [target.request("/v3/cluster/member/list", id: "list"), target.alarmsRequest(id: "alarms")]
     }
     async let attempts = ask(reached, limit: .seconds(5)) { from in
-      let others = patients.filter { $0.name != from.name }.compactMap(\.peer)
+      let others = targets.filter { $0.name != from.name }.compactMap(\.peer)
       return [WatchScript.probe("links", others.flatMap { ["\($0.address)", "\($0.port)"] })]
     }
     async let logs = ask(running, limit: .seconds(4)) {
@@ -56,25 +57,25 @@ package struct ClusterWatch: Sendable {
     try? await Task.sleep(until: end - .seconds(2))
     // etcd writes each request for its alarms to every member's log, so even an idle cluster shows how fast its disks
     // sync. By now the other questions are answered, and do not slow that.
-    _ = await ask(running, limit: .seconds(2)) { patient in (0..<8).map { patient.alarmsRequest(id: "sync\($0)") } }
+    _ = await ask(running, limit: .seconds(2)) { target in (0..<8).map { target.alarmsRequest(id: "sync\($0)") } }
     try? await Task.sleep(until: end)
     let last = await read(isLast: true)
     let (answers, logLines, linkLines) = await (said, logs, attempts)
-    let members = patients.map { patient in
-      let host = patient.host.name
+    let members = targets.map { target in
+      let host = target.host.name
       func body(_ id: String, in answers: Answers) -> [UInt8]? {
         if case .http(200, let body)? = answers[host]?.byKey[id] { body } else { nil }
       }
-      var member = WatchedMember(patient: patient)
+      var member = WatchedMember(target: target)
       if let before = HostReading(WatchScript.lines(in: first.hosts[host])),
         let after = HostReading(WatchScript.lines(in: last.hosts[host]))
       {
-        member.activity = HostActivity(before: before, after: after, process: patient.process?[...])
+        member.activity = HostActivity(before: before, after: after, process: target.process?[...])
       }
       member.earlier = body("metrics", in: first.metrics).flatMap(MemberMetrics.init)
       member.metrics = body("metrics", in: last.metrics).flatMap(MemberMetrics.init)
       if case .unavailable(let why)? = last.metrics[host]?.byKey["metrics"] { member.whyNotAsked = why }
-      if patient.metricsRequest(id: "") == nil { member.whyNotAsked = "its flags name no listener or no certificate" }
+      if target.metricsRequest(id: "") == nil { member.whyNotAsked = "its flags name no listener or no certificate" }
       member.log = MemberLogLines(WatchScript.lines(in: logLines[host]))
       member.list = body("list", in: answers).flatMap { try? EtcdGateway.memberList($0).members }
       member.alarms = body("alarms", in: answers).flatMap { try? EtcdGateway.alarms($0) }
@@ -84,9 +85,9 @@ package struct ClusterWatch: Sendable {
   }
 
   /// A member that has a leader and can give a snapshot; nil if none says so in time.
-  package static func servingMember(among patients: [Patient], by run: ClusterRun) async -> HostSpec? {
-    let able = patients.filter { $0.access != nil }
-    let asked = able.compactMap { patient in patient.metricsRequest(id: "metrics").map { (patient.host.name, [$0]) } }
+  package static func servingMember(among targets: [DoctorTarget], by run: ClusterRun) async -> HostSpec? {
+    let able = targets.filter { $0.access != nil }
+    let asked = able.compactMap { target in target.metricsRequest(id: "metrics").map { (target.host.name, [$0]) } }
     let answers = await within(.seconds(3)) { await run.look(Dictionary(uniqueKeysWithValues: asked)) }
     var serving: [String] = []
     for case (let host, .success(let seen)) in answers {
@@ -100,10 +101,10 @@ package struct ClusterWatch: Sendable {
     members.flatMap { from in
       members.filter { $0.name != from.name }.map { to in
         var link = PeerLink(from: from.name, to: to.name)
-        guard let endpoint = to.patient.peer else { return link }
-        link.read(WatchScript.lines(in: attempts[from.patient.host.name]) ?? [], to: endpoint)
+        guard let endpoint = to.target.peer else { return link }
+        link.read(WatchScript.lines(in: attempts[from.target.host.name]) ?? [], to: endpoint)
         // Connections are told apart by their address.
-        if members.count(where: { $0.patient.peer?.address == endpoint.address }) == 1 {
+        if members.count(where: { $0.target.peer?.address == endpoint.address }) == 1 {
           link.segments = from.activity?.segments(to: "\(endpoint.address)")
         }
         return link
@@ -114,7 +115,7 @@ package struct ClusterWatch: Sendable {
   subscript(name: String) -> WatchedMember? { members.first { $0.name == name } }
 
   /// The links to a member from the hosts that were looked at.
-  func links(to name: String) -> [PeerLink] { links.filter { $0.to == name && self[$0.from]?.patient.failure == nil } }
+  func links(to name: String) -> [PeerLink] { links.filter { $0.to == name && self[$0.from]?.target.failure == nil } }
 
   var leader: WatchedMember? { members.first { $0.known?.isLeader == true } }
 
@@ -124,7 +125,7 @@ package struct ClusterWatch: Sendable {
       $0.metrics?.known.hasLeader == true && $0.activity?.isStalled != true && $0.known?.isLearner != true
     }
     let chosen = able.min { cost(of: $0) < cost(of: $1) }
-    guard let access = chosen?.patient.access, let bytes = chosen?.known?.databaseSize else { return nil }
+    guard let access = chosen?.target.access, let bytes = chosen?.known?.databaseSize else { return nil }
     return (access, bytes)
   }
 

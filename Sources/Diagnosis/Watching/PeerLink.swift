@@ -20,7 +20,7 @@ struct PeerLink: Sendable {
   var isLossy: Bool { (loss ?? 0) >= 0.01 }
 
   /// Whether a round trip takes half a member's heartbeat or more.
-  func isSlow(for member: Patient) -> Bool { (roundTrip ?? 0) >= member.heartbeat / 2 }
+  func isSlow(for member: DoctorTarget) -> Bool { (roundTrip ?? 0) >= member.heartbeat / 2 }
 
   /// Reads the attempts among the lines of `watch.sh links`.
   mutating func read(_ lines: [Substring], to endpoint: NetworkEndpoint) {

@@ -2,7 +2,7 @@ internal import QuorateCore
 
 /// All that was measured of one member and its host. What is nil is unknown.
 struct WatchedMember: Sendable {
-  var patient: Patient
+  var target: DoctorTarget
   var activity: HostActivity?
   /// The metrics at the start, and at the end.
   var earlier: MemberMetrics?, metrics: MemberMetrics?
@@ -13,7 +13,7 @@ struct WatchedMember: Sendable {
   /// The members that it knows of.
   var list: [EtcdMember]?
 
-  var name: String { patient.name }
+  var name: String { target.name }
   var known: EtcdMetrics? { (metrics ?? earlier)?.known }
 
   /// How much a counter rose while the member was watched.

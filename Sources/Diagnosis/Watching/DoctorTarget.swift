@@ -2,7 +2,7 @@ internal import QuorateConfiguration
 package import QuorateCore
 
 /// A host and the etcd that runs there, whether or not Quorate set it up.
-package struct Patient: Sendable {
+package struct DoctorTarget: Sendable {
   /// The member's name; that of the login if no member runs there.
   package var name: String
   /// How the host is reached.
@@ -29,7 +29,7 @@ package struct Patient: Sendable {
   /// Finds the etcd on each of a run's hosts.
   ///
   /// - Parameter isConfigured: Whether the hosts are a configuration's, or only logins.
-  package static func find(on hosts: [HostSpec], isConfigured: Bool, by run: ClusterRun) async -> [Patient] {
+  package static func find(on hosts: [HostSpec], isConfigured: Bool, by run: ClusterRun) async -> [DoctorTarget] {
     let start = ContinuousClock.now
     let unreachable = await run.connect(to: hosts)
     // A refusal has the same code as a timeout, but comes at once.
@@ -40,39 +40,39 @@ package struct Patient: Sendable {
         return (host.name, [RunningEtcd.probe] + files)
       })
     let answers = await within(.seconds(4)) { await run.look(probes) }
-    let patients = hosts.map { host in
-      var patient = Patient(
+    let targets = hosts.map { host in
+      var target = DoctorTarget(
         name: host.name, host: host, failure: unreachable.first { $0.host == host.name },
         peer: isConfigured ? host.peerEndpoint : nil, dataFolder: host.layout.dataFolder)
-      patient.isLate = hasWaited && patient.failure?.isOfLostHost == true
+      target.isLate = hasWaited && target.failure?.isOfLostHost == true
       switch answers.first(where: { $0.host == host })?.seen {
-      case .success(let seen)?: patient.take(seen, isConfigured: isConfigured)
+      case .success(let seen)?: target.take(seen, isConfigured: isConfigured)
       case .failure(var failure)?:
         if failure.subject == .connection(.cancelled) {
-          patient.isLate = true
+          target.isLate = true
           failure = RunFailure(
             host: host.name, code: .transportTimedOut, what: "cannot look at \(host.name)",
             why: "a short command did not end within 4 s",
             fix: "check whether the host, or this machine, is overloaded; then try again")
         }
-        patient.failure = failure
+        target.failure = failure
       case nil: break
       }
-      return patient
+      return target
     }
     // A host that cannot say which member it has may be in the others' flags.
-    let entries = patients.flatMap { ($0.flags["initial-cluster"] ?? "").split(separator: ",") }
-    return patients.map { $0.peer == nil && $0.process == nil ? $0.identified(among: entries) : $0 }
+    let entries = targets.flatMap { ($0.flags["initial-cluster"] ?? "").split(separator: ",") }
+    return targets.map { $0.peer == nil && $0.process == nil ? $0.identified(among: entries) : $0 }
   }
 
   /// The same with the name and the peer address of the entry `NAME=URL` that has its login's address.
-  private func identified(among entries: [Substring]) -> Patient {
-    var patient = self
+  private func identified(among entries: [Substring]) -> DoctorTarget {
+    var target = self
     for parts in entries.map({ $0.split(separator: "=", maxSplits: 1) }) where parts.count == 2 {
       guard let peer = NetworkEndpoint(url: String(parts[1])), peer.address == IPAddress(host.name) else { continue }
-      (patient.name, patient.peer) = (HostWords.printable(String(parts[0])), peer)
+      (target.name, target.peer) = (HostWords.printable(String(parts[0])), peer)
     }
-    return patient
+    return target
   }
 
   private mutating func take(_ seen: ObservedHost, isConfigured: Bool) {
