@@ -108,6 +108,7 @@ public struct ConfigurationLoader: Sendable {
     assembly.pathsFromFiles = Set(
       decoded.origins.filter { $0.value.references.contains { $0.kind == .file } }.map(\.key))
     assembly.added = decoded.added
+    assembly.lacksKeys = decoded.findings.hasErrors
     let spec = assembly.assemble()
     findings.merge(assembly.findings)
     result.pipelines = assembly.pipelines

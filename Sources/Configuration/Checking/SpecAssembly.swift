@@ -11,6 +11,8 @@ struct SpecAssembly {
   var pathsFromFiles: Set<String> = []
   /// The hosts that an environment adds to the file's.
   var added: AddedHosts?
+  /// Whether the decoder has left out faulty keys. A mapping may look empty only because of that.
+  var lacksKeys = false
   var findings = FindingCollector()
   /// The pipelines, as far as they are right.
   private(set) var pipelines: [Pipeline] = []

@@ -4,7 +4,7 @@ internal import QuoratePlan
 extension SpecAssembly {
   mutating func upkeep(of content: SettingsValue) -> UpkeepPolicy? {
     guard content.object != nil else { return nil }
-    if content.object?.isEmpty == true, positions["spec.upkeep"] != nil, !findings.hasErrors {
+    if content.object?.isEmpty == true, positions["spec.upkeep"] != nil, !lacksKeys {
       findings.error(
         "upkeep", at: place("spec.upkeep"), "`spec.upkeep` is empty", why: "only the tasks that it names are done",
         fix: "name some: `{backupEvery: 6h, renew: true}`")
@@ -22,7 +22,7 @@ extension SpecAssembly {
       (keep.hourly, keep.daily) = (counts["hourly"]?.integer ?? 0, counts["daily"]?.integer ?? 0)
       (keep.weekly, keep.monthly) = (counts["weekly"]?.integer ?? 0, counts["monthly"]?.integer ?? 0)
       policy.keep = keep
-      if positions["spec.upkeep.keep"] != nil, counts.isEmpty, !findings.hasErrors {
+      if positions["spec.upkeep.keep"] != nil, counts.isEmpty, !lacksKeys {
         reject("keep", "is empty", why: "only the latest snapshot would stay", fix: "say how many stay: `{latest: 28}`")
       }
     }

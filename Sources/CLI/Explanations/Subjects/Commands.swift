@@ -204,6 +204,10 @@ extension ExplanationSubject {
       The new hosts of a migration are too few, or are not those of its configuration or its record.
       fix: Name three, five or seven hosts. To continue a migration, name none.
 
+      usage.no-effect
+      An option has no effect together with another one. The command goes on without it.
+      fix: Leave it out.
+
       usage.no-root
       An argument names a host that is not in the configuration, and the transport is `local`: each host is a folder
       on this machine. Without a folder of its own, this one would be the machine's `/`.
@@ -229,10 +233,6 @@ extension ExplanationSubject {
       usage.other-goal
       The pipeline is for another command than the one that it was given to.
       fix: Give it to the command for its `goal`, or change that.
-
-      usage.no-effect
-      An option has no effect together with another one. The command goes on without it.
-      fix: Leave it out.
 
       usage.other-plan
       The plan given by `--plan` was saved for another command, other arguments or another configuration.

@@ -144,10 +144,6 @@ extension ExplanationSubject {
       etcd has logged many warnings, and nothing that was measured explains them.
       fix: Its log names the requests. Large lists are the usual reason.
 
-      upkeep.no-program
-      A dry run of upkeep did not find a program that `spec.upkeep` names on this machine.
-      fix: Install it, or write its full path. Each argument is a separate item of the list.
-
       upkeep.changed
       Since upkeep looked, a member has failed or was paused, upkeep was switched off, or another run has begun.
       The task was not started.
@@ -160,5 +156,9 @@ extension ExplanationSubject {
       upkeep.gave-up
       A renewal or a defragmentation has failed as often in 24 hours as `retries` allows.
       fix: Run that command yourself to see why. `quorate upkeep on` resets the count.
+
+      upkeep.no-program
+      A dry run of upkeep did not find a program that `spec.upkeep` names on this machine.
+      fix: Install it, or write its full path. Each argument is a separate item of the list.
       """)
 }
