@@ -17,10 +17,11 @@
 /// **Cancellation.** Nothing to undo; a call that is cancelled may simply return.
 ///
 /// **Errors.** A member that cannot be described is a ``Finding`` in the reply; those of the cluster's own phase are
-/// shown. A thrown ``PluginError`` means that the plugin itself cannot continue and ends the command. A file that is
-/// wanted and was not among the probes ends it too. Nothing is retried.
+/// shown. A thrown ``PluginError`` means that the plugin itself cannot continue and ends the command. Nothing is
+/// retried.
 public protocol ManifestWriter: Sendable {
-  /// What it must know about a host to describe its member, including every file that it may want to write.
+  /// What it must know about a host to describe its member. A file that it writes and does not name here costs
+  /// one more command on each host.
   func probes(for member: MemberContext) async throws(PluginError) -> [Probe]
 
   /// The files that describe the member, given the answers to its probes.

@@ -5,7 +5,7 @@ extension ServiceReply: MessageValue {
   public struct Body: Codable, Sendable {
     /// Files to be there before the service is (re)started: units, drop-ins, scripts.
     public var files: [FileBody]
-    /// Other folders that must be there; the folders of `files` are made anyway. Ask for each in the probes, as a file.
+    /// Other folders that must be there; the folders of `files` are made anyway.
     public var folders: [DesiredFolderBody]?
     /// Commands that make the host notice changed service files.
     public var activation: [CommandBody]?
