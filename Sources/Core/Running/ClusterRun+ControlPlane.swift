@@ -13,6 +13,7 @@ extension ClusterRun {
       // A node that is a member's host too is locked already.
       let own = connected.filter { node in
         !(settings.spec.hosts + settings.otherHosts).contains { $0.address == node.address && $0.root == node.root }
+          && !session.holdsLock(of: node)
       }
       if !own.isEmpty { note(unreachable: try await lock(own.map(\.name), leavingOut: true)) }
     }

@@ -13,16 +13,18 @@ extension ClusterRun {
     let unlisted = UnlistedMembers(survey, settings)
     let hosts = unlisted.hosts
     guard !hosts.isEmpty else { return survey }
-    _ = await connect(to: hosts)
+    // A member may have the name of a control-plane node, whose connection must stay as it is.
+    let nodes = session.sessions
+    _ = await connect(to: hosts.filter { nodes[$0.name] == nil })
     let connected = session.sessions
     let reached = hosts.filter { connected[$0.name] != nil }
     guard !reached.isEmpty else { return survey }
     include(reached)
     var wider = try await self.survey()
     let strangers = reached.filter { !unlisted.isFound(on: $0, wider.observed[$0.name]) }
-    await exclude(strangers)
+    await exclude(strangers, keepingOpen: Set(nodes.keys))
     for host in strangers { wider.observed[host.name] = nil }
-    let rest = reached.filter { !strangers.contains($0) }
+    let rest = reached.filter { !strangers.contains($0) && !session.holdsLock(of: $0) }
     if session.isLocked, !rest.isEmpty { try await lock(rest.map(\.name)) }
     // Faults of a machine outside the configuration do not stop changes to the cluster.
     wider.failures =

@@ -59,9 +59,9 @@ public actor ClusterRun {
   func include(_ hosts: [HostSpec]) { settings.otherHosts += hosts }
 
   /// Drops such hosts again.
-  func exclude(_ hosts: [HostSpec]) async {
+  func exclude(_ hosts: [HostSpec], keepingOpen: Set<String> = []) async {
     settings.otherHosts.removeAll { hosts.contains($0) }
-    await session.disconnect(hosts)
+    await session.disconnect(hosts.filter { !keepingOpen.contains($0.name) })
   }
 
   /// Treats these hosts as unreachable: drops their survey results, and closes their connections.

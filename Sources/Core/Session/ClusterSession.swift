@@ -75,6 +75,15 @@ final class ClusterSession: Sendable {
   /// Whether this run holds the hosts' locks.
   var isLocked: Bool { state.withLock { !$0.locks.isEmpty } }
 
+  /// Whether this run holds the lock of a host's machine, under any name.
+  func holdsLock(of host: HostSpec) -> Bool {
+    state.withLock { state in
+      state.locks.keys.compactMap { state.sessions[$0]?.host }.contains {
+        $0.address == host.address && $0.root == host.root
+      }
+    }
+  }
+
   /// Whether a host's lock was last held by a run that did not end properly.
   var followsEndedRun: Bool { state.withLock { $0.locks.values.contains(where: \.followsEndedRun) } }
 

@@ -44,7 +44,9 @@ extension OnTheLab {
       try await site.smoothly("replace the dead member", "member", "replace", "infra1", "infra4=\(hosts[0].address)")
       try await site.expectEndpoints([hosts[3], hosts[0], hosts[2]])
       try await Lab.call("reset", "host1")
-      try await site.smoothly("replace the last member", "member", "replace", "infra2", "infra5=\(hosts[1].address)")
+      let edited = try someone.read("cluster.yaml").replacing("infra2", with: "infra5")
+      try someone.write(edited.replacing(hosts[2].address, with: hosts[1].address), to: "cluster.yaml")
+      try await site.smoothly("replace the last member in the file", "apply")
       try await site.expectEndpoints([hosts[3], hosts[0], hosts[1]])
 
       let authority = try await Lab.nodes[0].read("/etc/kubernetes/pki/etcd/ca.crt")
