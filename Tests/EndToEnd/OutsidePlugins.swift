@@ -57,7 +57,7 @@ enum OutsidePlugins {
   static func restore(_ name: String, of someone: Operator) throws {
     let library = "libquorate-\(name).so"
     let target = folder(of: someone).appending(path: library)
-    let products = URL(filePath: Repository.quorate).deletingLastPathComponent()
+    let products = Repository.products
     try FileManager.default.copyItem(at: products.appending(path: library), to: target)
     try FileManager.default.setAttributes([.posixPermissions: 0o755], ofItemAtPath: target.path)
   }

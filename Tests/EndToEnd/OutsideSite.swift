@@ -38,7 +38,7 @@ struct OutsideSite {
       mkdir -p home/.config/quorate/plugins.d
       install -m 644 "$1/plugins.d/$2.yaml" home/.config/quorate/plugins.d/
       install -m 755 "$3/libquorate-$2.so" home/.config/quorate/plugins.d/
-      """, Repository.folder.path, name, URL(filePath: Repository.quorate).deletingLastPathComponent().path)
+      """, Repository.folder.path, name, Repository.products.path)
   }
 
   /// Writes the configuration with another plugin of one kind.

@@ -6,7 +6,9 @@ enum Repository {
   static let folder = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
     .deletingLastPathComponent()
 
-  /// The command under test, built together with the tests.
-  static let quorate = URL(filePath: CommandLine.arguments.first ?? "").deletingLastPathComponent()
-    .appending(path: "quorate").path
+  /// The folder of what was built together with the tests.
+  static let products = URL(filePath: CommandLine.arguments.first ?? "").deletingLastPathComponent()
+
+  /// The command under test. `QUORATE` names another one, such as an installed package's.
+  static let quorate = ProcessInfo.processInfo.environment["QUORATE"] ?? products.appending(path: "quorate").path
 }
