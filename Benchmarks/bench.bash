@@ -166,13 +166,17 @@ lab_down() {
   LAB_IS_UP=
 }
 
-# need_lab ready|bare KUBERNETES: three hosts that have what a member needs, or have not, in place of those of the other kind.
+# need_lab ready|bare|nodes KUBERNETES: three hosts that have what a member needs, or have not, or have three nodes beside
+# them, in place of a lab of another kind.
 need_lab() {
   local options=()
   [ "${LAB_IS_UP:-}" != "$*" ] || return 0
   lab_down
   export QUORATE_LAB_KUBERNETES=$2
-  [ "$1" = ready ] || options=(--bare)
+  case $1 in
+    bare) options=(--bare) ;;
+    nodes) options=(--nodes 3) ;;
+  esac
   "$LAB/up" "${options[@]}" >&2
   LAB_IS_UP=$*
   LAB_RUN=$LAB_CACHE/run

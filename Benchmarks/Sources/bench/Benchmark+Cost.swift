@@ -26,6 +26,14 @@ extension Benchmark {
     ],
     figures: [Figure(title: "now / c080bfc2", unit: "", limit: 0.5) { ratio($0("now", "wall"), $0("before", "wall")) }])
 
+  static let migrate = Benchmark(
+    name: "migrate", title: "quorate migrate from three stacked nodes with 250 MB",
+    series: [
+      Series(title: "the whole command", series: "quorate", metric: "wall", digits: 1),
+      Series(title: "  its own processor time", series: "quorate", metric: "cpu", digits: 1),
+    ],
+    figures: [Figure(title: "the whole command", limit: 120) { $0("quorate", "wall") }])
+
   private static func looking(_ size: Int) -> Benchmark {
     let verbs = ["health", "status", "alarms", "doctor"]
     return Benchmark(

@@ -28,7 +28,7 @@ struct Benchmark: Sendable {
   static let all =
     [
       bootstrap, process, roundTrips, secondApply, installing, certificates, plugins, startUp, snapshotDiff, upload,
-      fleet, restart, wholeInstall,
+      fleet, restart, wholeInstall, migrate,
     ] + [250, 2000].flatMap(withDatabase)
 
   static let bootstrap = Benchmark(
