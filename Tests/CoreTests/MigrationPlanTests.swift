@@ -116,6 +116,7 @@ import Testing
       ("unhealthy", { $0.nodes[1].state = "not-ready its /readyz fails" }),
       ("peer-url", { $0.nodes[0].peerURL = "https://127.0.0.1:2380" }),
       ("kubeadm-busy", { $0.nodes[2].lines = ["kubeadm upgrade"] }),
+      ("manifest-copy", { $0.nodes[1].lines = ["copy /etc/kubernetes/manifests/etcd.yaml.bak"] }),
       ("no-ca-key", { for index in 0..<3 { $0.nodes[index].hasAuthorityKey = false } }),
       ("overridden", { $0.nodes[0].lines = ["patch /etc/kubernetes/patches/kube-apiserver.yaml"] }),
       ("overridden", { $0.nodes[1].endpoints = "https://etcd.example:2379" }),
@@ -131,6 +132,12 @@ import Testing
       #expect(plan.errors == ["migrate." + code] && plan.isEmpty, "\(code): \(plan.errors)")
       #expect(plan.findings.allSatisfy { $0.severity != .error || !$0.fix.isEmpty })
     }
+  }
+
+  @Test func `Old data on a new host is not to be started`() {
+    var inputs = MigrationInputs()
+    inputs.findings = [Finding(.error, code: .dataForeign, host: "b", what: "data", fix: "start the members")]
+    #expect(inputs.plan().findings.first { $0.host == "b" }?.fix.contains("move it away") == true)
   }
 
   // MARK: going back

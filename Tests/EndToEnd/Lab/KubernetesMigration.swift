@@ -167,6 +167,7 @@ extension OnTheLab {
       let site = try await MigrationSite(nodes: 1)
       let (node, host) = (site.nodes[0], Lab.hosts[1])
       let (key, patches) = ("/etc/kubernetes/pki/etcd/ca.key", "/etc/kubernetes/patches")
+      let manifest = MigrationSite.manifests + "/etcd.yaml"
       let peer = "INPUT -s \(node.address) -p tcp --dport 2380 -j DROP"
       let client = peer.replacing("2380", with: "2379")
       let member = "etcdctl member update $(etcdctl member list | cut -d , -f 1) --peer-urls"
@@ -185,6 +186,11 @@ extension OnTheLab {
         (
           node, "mkdir \(patches); echo '- --etcd-servers=x' >\(patches)/kube-apiserver.yaml", "rm -r \(patches)",
           "names etcd's endpoints"
+        ),
+        (node, "cp \(manifest) \(manifest).bak", "rm \(manifest).bak", "reads \(manifest).bak too"),
+        (
+          host, "mkdir -p /var/lib/etcd/member/snap; echo old >/var/lib/etcd/member/snap/db",
+          "rm -r /var/lib/etcd/member", "move it away"
         ),
         // It waits for its configuration, and so does nothing.
         (

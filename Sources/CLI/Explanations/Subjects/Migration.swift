@@ -23,6 +23,11 @@ extension ExplanationSubject {
       kubeadm is changing a node, or has upgraded only some of them. It writes the same manifests as the migration.
       fix: Let it finish on all nodes.
 
+      migrate.manifest-copy
+      The folder of static pods has a copy of etcd.yaml or kube-apiserver.yaml. The kubelet reads every file there, also
+      one that ends in .bak. It would start the stacked member again, or an API server with the old endpoints.
+      fix: Move the copy out of that folder.
+
       migrate.no-ca-key
       The new members need certificates from the CA that the stacked members trust, and no node has its key.
       fix: Put the key beside the CA's certificate on a node, or name both files under `ca`.

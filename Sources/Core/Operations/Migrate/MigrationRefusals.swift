@@ -117,6 +117,14 @@ struct MigrationRefusals {
   ///   - isSwitched: Whether no API server needs a stacked member any more, and these may leave.
   func ofGoingOn(_ members: Plan, isSwitched: Bool) -> [Finding] {
     var found = state.verb.closedPorts + ofAuthority + ofEndpoints + ofMembers(members, isSwitched: isSwitched)
+    found += state.nodes.filter { !$0.manifestCopies.isEmpty }.map { node in
+      refuse(
+        "manifest-copy", on: node.name,
+        "the manifests' folder on \(node.name) has a second file for etcd or the API server",
+        why:
+          "the kubelet reads \(node.manifestCopies.joined(separator: " and ")) too, and would bring the old pod back",
+        fix: "move each copy out of that folder, \(Self.again)")
+    }
     found += state.nodes.filter(\.isUntouched).flatMap(ofBeginning)
     guard !state.nodes.contains(where: \.hasRecord), state.isStacked else { return found }
     found += strangers

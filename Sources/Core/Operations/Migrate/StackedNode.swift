@@ -61,7 +61,7 @@ struct StackedNode {
   /// Whether a rescue has ended before it took its flag out of the manifest again.
   var isHalfRescued: Bool { file(layout.staticPodManifest).text?.contains("- --force-new-cluster\n") == true }
 
-  /// What the node says about kubeadm runs and patches, a line each; nil if it did not finish its answer.
+  /// What the node says about kubeadm runs, patches and copies, a line each; nil if it did not finish its answer.
   private var lines: [Substring]? {
     seen.answers.output(Self.lookID).map { $0.split(separator: "\n") }.flatMap { $0.last == "end" ? $0 : nil }
   }
@@ -71,6 +71,8 @@ struct StackedNode {
   var kubeadmRuns: [String] { told("kubeadm ") }
   /// The patch files that name endpoints.
   var patches: [String] { told("patch ") }
+  /// The other files from which the kubelet would run etcd or the API server.
+  var manifestCopies: [String] { told("copy ") }
 
   private func told(_ kind: String) -> [String] {
     (lines ?? []).filter { $0.hasPrefix(kind) }.map { HostWords.printable(String($0.dropFirst(kind.count))) }

@@ -74,11 +74,14 @@ restart() {
 }
 
 case $verb in
-look) # a line for each kubeadm that changes the node, and for each patch with endpoints
+look) # a line for each kubeadm that changes the node, each patch with endpoints, and each copy of a manifest
   for file in $(grep -l -s -x kubeadm /proc/[0-9]*/comm); do
     grep -s -z -x -m 1 -e init -e join -e upgrade -e reset -e certs "${file%/comm}/cmdline" | tr '\0' '\n' | sed 's/^/kubeadm /'
   done
   grep -r -l -s -e etcd-servers -- "$folder"/*patch* | sed 's/^/patch /'
+  # The kubelet reads every file there, unless its name begins with a dot.
+  grep -l -s -x -E '  name: (etcd|kube-apiserver)' -- "$folder"/manifests/* |
+    grep -v -x -F -e "$manifest" -e "$folder/manifests/kube-apiserver.yaml" | sed 's/^/copy /'
   echo end
   ;;
 keep) # PLACE: moves the data of a member that was removed
