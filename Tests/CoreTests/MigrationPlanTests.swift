@@ -212,6 +212,15 @@ import Testing
 
   // MARK: other verbs
 
+  @Test func `A look at reserved hosts does not advise to settle the stacked members`() {
+    let findings = [
+      Finding(.error, code: .etcdMemberNotConfigured, what: "cp0 is no host", fix: "add it"),
+      Finding(.error, code: .transportUnreachable, what: "b is off", fix: "start it"),
+    ]
+    let note = Reservation(goal: "migrate", since: "today", fix: "finish it")
+    #expect(note.advising(findings).map(\.fix) == ["finish it", "start it"])
+  }
+
   @Test func `Reserved hosts refuse another verb's changes, even if the note cannot be read`() throws {
     let host = PlannerInputs().host("a")
     let note = Reservation(goal: "migrate", since: "today", fix: "finish it")

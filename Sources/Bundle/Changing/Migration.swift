@@ -113,7 +113,8 @@ extension ManagedCluster {
   private func configuration(
     of record: MigrationRecord, node: String?, at login: HostEndpoint
   ) throws(ClusterProblem) -> String {
-    var inventory = Inventory(source: "`quorate migrate`, which moves kubeadm's stacked etcd to them")
+    var inventory = Inventory(
+      source: "`quorate migrate`, which moves kubeadm's stacked etcd to them. Finish that first")
     inventory.kubernetesVersion = record.kubernetesVersion.map { "v\($0)" }
     (inventory.imageRepository, inventory.imageTag) = (record.imageRepository, record.imageTag)
     inventory.extraArguments = record.extraArguments

@@ -85,7 +85,8 @@ extension ManagedCluster {
         name: spec.name, members: look.observation.members.map { member($0, look.health, survey, at: status.now) },
         health: look.health, backups: status,
         findings: placed(
-          survey.findings(look.health, after: found, spec) + plane.findings + status.findings
+          survey.besidesOtherWork(survey.findings(look.health, after: found, spec) + plane.findings, plane)
+            + status.findings
             + [notCompared].compactMap(\.self)),
         failures: survey.failures, hasComparedData: comparison != .none && notCompared == nil,
         hasLostData: !survey.lostData(spec).isEmpty, controlPlane: plane)

@@ -42,7 +42,7 @@ struct ControlPlaneText {
   private func endpoints(of node: APIServerNode) -> String {
     switch node.link {
     case .none: "-"
-    case .balanced: "a load balancer"
+    case .balanced: node.endpoints.allSatisfy(APIServerNode.isLoopback) ? "loopback" : "a load balancer"
     case .elsewhere: "another etcd"
     case .direct, .detached: (node.strangers + node.unknownMembers).isEmpty ? "the members" : "differ:"
     }

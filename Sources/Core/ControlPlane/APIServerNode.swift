@@ -144,7 +144,7 @@ package struct APIServerNode: Sendable {
   }
 
   /// Whether it is the endpoint of kubeadm's own etcd on a node.
-  static func isLoopback(_ url: String) -> Bool {
+  package static func isLoopback(_ url: String) -> Bool {
     ["https://127.0.0.1:2379", "https://[::1]:2379", "https://localhost:2379"].contains(ClusterFacts.plain(url))
   }
 

@@ -20,6 +20,19 @@ struct Reservation: Sendable, Codable, Hashable {
       fix: HostWords.printable(fix))
   }
 
+  /// The findings of a look. Members and API servers differ from the configuration on purpose, so advice to mend that would
+  /// do harm.
+  func advising(_ findings: [Finding]) -> [Finding] {
+    findings.map { finding in
+      var finding = finding
+      switch finding.subject {
+      case .connection, .host, .etcd(.alarm), .alarmCause: break
+      default: if !finding.fix.isEmpty { finding.fix = HostWords.printable(fix) }
+      }
+      return finding
+    }
+  }
+
   /// Refuses the plan of another verb, unless it only makes calls to etcd that leave the members as they are: an alarm must
   /// be cleared before any work can go on.
   func protect(from plan: inout Plan) {

@@ -185,7 +185,10 @@ public actor ClusterRun {
     StartedMembers(input: input, traits: request.traits).settle(&plan)
     StackedMembers(settings.protectedHosts(from: request.traits), survey.observed).protect(from: &plan)
     Reservation(on: settings.spec.hosts, survey.observed)?.protect(from: &plan)
-    if let plane = survey.controlPlane, !request.traits.handlesStackedMembers { plan.include(plane) }
+    if let plane = survey.controlPlane, !request.traits.handlesStackedMembers {
+      plan.include(plane)
+      if plan.isRefused, let unmoved = StackedMembers.unmoved(survey, plane) { plan.findings = [unmoved] }
+    }
     if !plan.isRefused {
       plan.findings += await PeerPorts(assessment: assessment).closed(beforeStarting: plan.newMembers)
       plan.findings += await assessment.differingData(beforeRestartsOf: plan, input.observation)

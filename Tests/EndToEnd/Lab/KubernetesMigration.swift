@@ -67,6 +67,9 @@ extension OnTheLab {
         try await site.succeed(site.command + ["--until", phase])
         let apply = try await site.run(["apply", "--yes"])
         #expect(apply.status == 1 && apply.errorOutput.contains("quorate migrate --undo"), "\(apply.everything)")
+        let status = try await site.run(["status"]).errorOutput
+        let fixes = status.split(separator: "\n").filter { $0.contains("fix: ") && !$0.contains("quorate snapshot") }
+        #expect(!fixes.isEmpty && fixes.allSatisfy { $0.contains("quorate migrate") }, "\(status)")
         try await site.succeed(["migrate", "--undo", "--yes"])
         try await site.expectStacked(as: before)
         for host in Lab.hosts { try await host.shell("! pidof etcd && ! find /etc/kubernetes -name '*.key' | grep .") }
@@ -207,6 +210,10 @@ extension OnTheLab {
       try await expectRefusal(saying: "https://127.0.0.1:2380")
       _ = try await site.etcdctl("\(member)=https://\(node.address):2380")
       try await site.expectStacked(as: before)
+      for verb in ["status", "plan"] {
+        let said = try await site.run([verb]).errorOutput
+        #expect(said.contains("hosts: quorate migrate") && !said.contains("restore"), "\(said)")
+      }
 
       try await node.shell("kill -STOP $(pidof etcd)")
       try await expectRefusal(saying: "no member returned the member list")

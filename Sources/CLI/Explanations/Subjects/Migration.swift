@@ -46,6 +46,10 @@ extension ExplanationSubject {
       A control-plane node cannot be reached. Its API server would lose its etcd, so nothing is done without it.
       fix: Bring it back, or correct its entry under `controlPlane`. If it is gone for good, remove that entry.
 
+      migrate.not-begun
+      The configuration is for a migration that has not begun, or was undone. Kubernetes runs on its stacked etcd.
+      fix: Run `quorate migrate`. Other commands work once it has finished.
+
       migrate.not-described
       The configuration does not say which cluster is migrated, or from which nodes.
       fix: Let `quorate migrate` write one: name a node, the new hosts, and a file that does not exist yet.
