@@ -25,7 +25,7 @@ package enum LostListeners {
       }
       guard !lost.isEmpty else { return nil }
       return Finding(
-        .warning, code: "adopt.listener", host: host.name,
+        .warning, code: .adoptListener, host: host.name,
         what: "\(host.name) will no longer listen on \(lost.joined(separator: ", ")) (--\(flag))", why: after.why,
         fix: "before quorate apply, check that nothing depends on it, such as a backup script or your monitoring")
     }

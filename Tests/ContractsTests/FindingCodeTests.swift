@@ -83,13 +83,13 @@ import Testing
     .upgrade: "upgrade.going-back",
     .restore: "restore.unfinished",
     .alarmCause: "alarm.any",
-    .snapshot(.other): "snapshot.other-cluster",
+    .snapshot(.other): "snapshot.other-cluster snapshot.busy",
     .configuration(.yaml): "config.yaml.syntax",
     .configuration(.other): "config.changed config.unknown-key",
     .plugin: "plugin.any",
     .controlPlane: "control-plane.differs",
     .usage: "usage.any",
-    .other: "host data.two-places gate.blind run.internal members.voter-down",
+    .other: "host data.two-places gate.blind run.internal members.voter-down adopt.listener",
   ]
 
   @Test func `No code is renamed, and none changes its subject`() {

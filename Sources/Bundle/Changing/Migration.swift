@@ -4,6 +4,8 @@ internal import QuoratePKI
 
 /// From kubeadm's own (stacked) etcd to hosts of its own, while Kubernetes runs.
 extension ManagedCluster {
+  private typealias Machine = MigrationRecord.Machine
+
   /// Writes the configuration of a migration, and changes nothing on any machine.
   ///
   /// Make the cluster with ``init(name:logins:transport:finder:)``, and the login of one control-plane node. The others are
@@ -22,10 +24,11 @@ extension ManagedCluster {
       let (seen, failures) = await managed.adoptableHosts()
       guard let node = seen.first else { throw ClusterProblem(failures, now: now) }
       let looked = try await managed.run.look([login.name: [MigrationRecord.probe(login.layout)]]).first?.seen.get()
-      let named = hosts.map { MigrationRecord.Machine(name: $0.name, address: $0.address) }
+      let named = hosts.map { Machine(name: $0.name, address: $0.address) }
 
       if let looked, let record = try MigrationRecord(on: looked, login.layout) {
-        try Self.check(named, against: record.hosts, of: "the migration that is under way")
+        try Self.check(
+          named, against: record.hosts, of: "the migration that is under way", fix: "to continue it, name none")
         warn([
           Finding(
             .warning, code: "migrate.recorded", what: "the configuration is written from the record of a migration",
@@ -35,6 +38,7 @@ extension ManagedCluster {
         return try configuration(of: record, node: node.hostname, at: login.endpoint)
       }
       var record = try stackedCluster(on: node)
+      try Self.checkAreDistinct(named, nodes: record.nodes)
       record.hosts = named
       return try configuration(of: record, node: record.nodes.first?.name, at: login.endpoint)
     }
@@ -44,6 +48,10 @@ extension ManagedCluster {
   /// call continues.
   @discardableResult
   public func migrate(_ request: MigrationRequest = MigrationRequest()) async throws(ClusterProblem) -> ClusterChange {
+    // The run would wait for its own lock.
+    do { try Self.checkAreDistinct(spec.hosts.map(Machine.init), nodes: spec.controlPlane.map(Machine.init)) } catch {
+      throw ClusterProblem([error], now: ClusterProblem.nothingChanged)
+    }
     var cluster = self
     cluster.leavingHosts = spec.stackedMembers
     var change = try await cluster.perform(.migrate(request), writing: nil)
@@ -56,22 +64,49 @@ extension ManagedCluster {
     return change
   }
 
-  /// Checks that the configuration is for these new members; an empty list is no contradiction.
-  package func checkIsMigrating(to hosts: [NewMember]) throws(RunFailure) {
+  /// Checks that the configuration is for these new members and this node; what is left out is no contradiction.
+  package func checkIsMigrating(to hosts: [NewMember], from login: HostEndpoint?) throws(RunFailure) {
+    let file = reference?.title ?? "the configuration"
+    let other = "For another cluster, choose a new file with -f"
+    if let host = login?.host, !spec.controlPlane.isEmpty,
+      !spec.controlPlane.contains(where: {
+        [$0.name, $0.endpoint.host].contains(host) || $0.address == IPAddress(host)
+      })
+    {
+      throw RunFailure(
+        code: "usage.migrate", what: "\(file) has no node \(host)",
+        why: "its nodes are \(Self.words(spec.controlPlane.map(Machine.init)))",
+        fix: "to migrate these, leave out --from. " + other)
+    }
     try Self.check(
-      hosts.map { MigrationRecord.Machine(name: $0.name, address: $0.address) },
-      against: spec.hosts.map { MigrationRecord.Machine(name: $0.name, address: $0.address) },
-      of: reference?.title ?? "the configuration")
+      hosts.map { Machine(name: $0.name, address: $0.address) }, against: spec.hosts.map(Machine.init), of: file,
+      fix: "if the file is wrong, correct its `hosts`; if it is right, name none. " + other)
   }
 
-  private static func check(
-    _ named: [MigrationRecord.Machine], against known: [MigrationRecord.Machine], of source: String
-  ) throws(RunFailure) {
+  private static func words(_ machines: [Machine]) -> String {
+    machines.map { "\($0.name)=\($0.address)" }.joined(separator: " ")
+  }
+
+  private static func check(_ named: [Machine], against known: [Machine], of source: String, fix: String)
+    throws(RunFailure)
+  {
     guard !named.isEmpty, Set(named) != Set(known) else { return }
     throw RunFailure(
       code: "usage.migrate", what: "\(source) has other hosts than those that you named",
-      why: "they are \(known.map { "\($0.name)=\($0.address)" }.joined(separator: " "))",
-      fix: "to use these, name none. For another cluster, choose a new file with -f")
+      why: "they are \(words(known))", fix: fix)
+  }
+
+  private static func checkAreDistinct(_ hosts: [Machine], nodes: [Machine]) throws(RunFailure) {
+    for (index, host) in hosts.enumerated() {
+      guard let twin = (nodes + hosts[..<index]).first(where: { $0.name == host.name || $0.address == host.address })
+      else { continue }
+      let shared = twin.name == host.name ? "name" : "address"
+      throw RunFailure(
+        code: "usage.migrate",
+        what:
+          "the new host \(words([host])) has the \(shared) of \(nodes.contains(twin) ? "the node " : "")\(words([twin]))",
+        why: "each new member needs a machine and a name of its own", fix: "give it another \(shared)")
+    }
   }
 
   /// Reads the cluster as `adopt` would. The node that was looked at comes first.
@@ -92,6 +127,12 @@ extension ManagedCluster {
     guard let inventory = found.inventory, let adoption = inventory.adoption else {
       throw problem(found.findings.filter { $0.severity == .error })
     }
+    warn(
+      found.findings.filter { $0.code == FindingCode.adoptListener.rawValue }.map {
+        Finding(
+          .warning, code: "migrate.listener", what: $0.what, why: "the new members do not take that listener over",
+          fix: "point what uses it at the new hosts. For metrics, add `etcd: {metrics: network}` to the configuration")
+      })
     var record = MigrationRecord(name: spec.name, cluster: adoption.cluster, keyAlgorithm: adoption.keyAlgorithm)
     record.kubernetesVersion = inventory.kubernetesVersion.flatMap { Version($0) }
     (record.etcdVersion, record.extraArguments) = (adoption.etcdVersion, inventory.extraArguments)
@@ -100,7 +141,7 @@ extension ManagedCluster {
       guard let address = IPAddress(host.address), !address.isLoopback else {
         throw problem([.unreachablePeer(on: host.name, host.address)])
       }
-      record.nodes.append(MigrationRecord.Machine(name: host.name, address: address))
+      record.nodes.append(Machine(name: host.name, address: address))
     }
     return record
   }

@@ -119,7 +119,7 @@ struct UpkeepRun {
   private mutating func backUp() async throws(ClusterProblem) {
     do { snapshot = try await cluster.saveSnapshot(through: policy.encrypt) } catch {
       // Another run is taking it.
-      if error.findings.contains(where: { $0.code == "snapshot.busy" }) {
+      if error.findings.contains(where: { $0.code == FindingCode.snapshotBusy.rawValue }) {
         var busy = error
         busy.cause = .waiting
         throw busy

@@ -56,10 +56,11 @@ struct MigrateCommand: ChangingCommand {
       undo
       ? "kubectl get nodes"
       : request.until == .leaving ? "quorate status" : "quorate migrate goes on, and quorate migrate --undo goes back"
+    let node = try from.flatMap { try LoginOptions.logins(of: [$0]).first }
     let invocation = Invocation(
       cluster, console, connection, journaled: execution.onlyPlans ? nil : "migrate", showsDifferences: execution.diff)
     try await invocation.change(execution, next: next) { cluster in
-      try cluster.checkIsMigrating(to: hosts)
+      try cluster.checkIsMigrating(to: hosts, from: node)
       return try await cluster.migrate(request)
     }
   }
@@ -69,7 +70,10 @@ struct MigrateCommand: ChangingCommand {
   /// - Returns: The cluster of a dry run, which writes no file; nil: the file is there.
   private func described(_ console: Console) async throws -> ManagedCluster? {
     let file = configuration.file
-    guard let from, file != ConfigurationFile.standardInput, !OperatorFiles().exists(file) else { return nil }
+    guard file != ConfigurationFile.standardInput, !OperatorFiles().exists(file) else { return nil }
+    guard let from else {
+      throw ValidationError("There is no \(file). To have it written, name a control-plane node: --from USER@HOST.")
+    }
     let (logins, finder) = (try LoginOptions.logins(of: [from]), configuration.plugins.finder(of: file))
     let node = ManagedCluster(
       name: name, logins: logins, transport: try login.transportChoice(logins, plugins: configuration.plugins),

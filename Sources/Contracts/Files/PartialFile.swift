@@ -30,7 +30,7 @@ package struct PartialFile: Sendable {
       guard flock(descriptor, LOCK_EX | LOCK_NB) == 0 else {
         close(descriptor)
         throw RunFailure(
-          code: "snapshot.busy", what: "\(partial) is being written", why: "another run takes a snapshot to it",
+          code: .snapshotBusy, what: "\(partial) is being written", why: "another run takes a snapshot to it",
           fix: "wait until it has ended, or choose another name")
       }
       // The previous owner of the lock may have renamed or removed the file since it was opened here.

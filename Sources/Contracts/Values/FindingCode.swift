@@ -80,6 +80,7 @@ package enum FindingCode: String, Sendable, CaseIterable {
   case snapshotMemberStopped = "snapshot.member-stopped"
   case snapshotLocked = "snapshot.locked"
   case snapshotUnreachable = "snapshot.unreachable"
+  case snapshotBusy = "snapshot.busy"
   case snapshotExists = "snapshot.exists"
   case snapshotDamaged = "snapshot.damaged"
   case snapshotNotProven = "snapshot.not-proven"
@@ -92,6 +93,7 @@ package enum FindingCode: String, Sendable, CaseIterable {
   case configUnknownKey = "config.unknown-key"
   case controlPlaneOpen = "control-plane.open"
   case adoptStacked = "adopt.stacked"
+  case adoptListener = "adopt.listener"
 
   /// Codes that plugins may extend, as in `host.disk-readonly`.
   static let extensible: [Self] = [
@@ -164,6 +166,7 @@ package enum FindingCode: String, Sendable, CaseIterable {
     case .snapshotMemberStopped: .snapshot(.memberStopped)
     case .snapshotLocked: .snapshot(.locked)
     case .snapshotUnreachable: .snapshot(.storeSilent)
+    case .snapshotBusy: .snapshot(.other)
     case .snapshotExists: .snapshot(.nameTaken)
     case .snapshotDamaged, .snapshotNotProven, .snapshotOther: .snapshot(.useless)
     case .snapshotEncrypted: .snapshot(.encrypted)
@@ -174,6 +177,7 @@ package enum FindingCode: String, Sendable, CaseIterable {
     case .configUnknownKey: .configuration(.other)
     case .controlPlaneOpen: .openChange
     case .adoptStacked: .stacked
+    case .adoptListener: .other
     }
   }
 }

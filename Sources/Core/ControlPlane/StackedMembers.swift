@@ -29,7 +29,8 @@ package struct StackedMembers {
     let node = plane.nodes.first {
       $0.link == .elsewhere && $0.readiness == .ready && $0.endpoints.allSatisfy(APIServerNode.isLoopback)
     }
-    guard let node, plane.spec.adopted != nil, survey.notFounded(plane.spec) == .noCluster else { return nil }
+    let areBlank = plane.spec.hosts.allSatisfy { survey.observed[$0.name]?.hasData($0.layout) == false }
+    guard let node, areBlank, plane.spec.adopted != nil else { return nil }
     return Finding(
       .error, code: "migrate.not-begun", what: "the hosts have no members yet",
       why: "Kubernetes runs on kubeadm's own (stacked) etcd on \(node.host.name)",

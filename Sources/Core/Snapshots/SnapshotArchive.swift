@@ -367,7 +367,7 @@ extension RunFailure {
       switch error.code {
       case .absent: "snapshot.absent"
       case .exists: FindingCode.snapshotExists.rawValue
-      case .busy: "snapshot.busy"
+      case .busy: FindingCode.snapshotBusy.rawValue
       case .denied: FindingCode.snapshotDenied.rawValue
       case .locked: FindingCode.snapshotLocked.rawValue
       case .unreachable: FindingCode.snapshotUnreachable.rawValue

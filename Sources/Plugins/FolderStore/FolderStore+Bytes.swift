@@ -72,7 +72,7 @@ extension FolderStore {
     let code: SnapshotStoreError.Code =
       switch failure.code {
       case FindingCode.snapshotExists.rawValue: .exists
-      case "snapshot.busy": .busy
+      case FindingCode.snapshotBusy.rawValue: .busy
       default: .file
       }
     return SnapshotStoreError(code, what: failure.what, why: failure.why, fix: failure.fix)

@@ -182,6 +182,10 @@ extension OnTheLab {
         #expect(ending.errorOutput.contains("fix: "), "\(ending.everything)")
         for machine in Lab.hosts + [node] { try await machine.shell("test ! -e /etc/kubernetes/quorate") }
       }
+      let slip = try await site.run(site.command.map { $0.replacing(host.address, with: node.address) })
+      #expect(slip.status == 64 && slip.errorOutput.contains("the address of the node cp0"), "\(slip.everything)")
+      #expect(try await site.someone.run("test", "-e", "cluster.yaml").status == 1)
+
       let faults: [(on: LabHost, make: String, mend: String, words: String)] = [
         (host, "iptables -A \(peer)", "iptables -D \(peer)", "cannot reach infra1 on 2380"),
         (host, "iptables -A \(client)", "iptables -D \(client)", "cannot reach infra1 on 2379"),
@@ -210,6 +214,8 @@ extension OnTheLab {
       try await expectRefusal(saying: "https://127.0.0.1:2380")
       _ = try await site.etcdctl("\(member)=https://\(node.address):2380")
       try await site.expectStacked(as: before)
+      let stranger = try await site.run(["migrate", "--from", "ubuntu@\(Lab.all[3].address)", "--yes"])
+      #expect(stranger.status == 64 && stranger.errorOutput.contains("has no node"), "\(stranger.everything)")
       for verb in ["status", "plan"] {
         let said = try await site.run([verb]).errorOutput
         #expect(said.contains("hosts: quorate migrate") && !said.contains("restore"), "\(said)")

@@ -201,8 +201,9 @@ extension ExplanationSubject {
       fix: Correct the name. The error lists the hosts that there are.
 
       usage.migrate
-      The new hosts of a migration are too few, or are not those of its configuration or its record.
-      fix: Name three, five or seven hosts. To continue a migration, name none.
+      The new hosts of a migration are too few, or one is named twice or is a node. Or the hosts or the node are not those of
+      the configuration or the record.
+      fix: Name three, five or seven hosts of their own. To continue a migration, name none.
 
       usage.no-effect
       An option has no effect together with another one. The command goes on without it.

@@ -23,6 +23,10 @@ extension ExplanationSubject {
       kubeadm is changing a node, or has upgraded only some of them. It writes the same manifests as the migration.
       fix: Let it finish on all nodes.
 
+      migrate.listener
+      A stacked member listens somewhere that the new members do not, for example for a scraper of metrics.
+      fix: Point what uses it at the new hosts. `etcd: {metrics: network}` opens their metrics.
+
       migrate.manifest-copy
       The folder of static pods has a copy of etcd.yaml or kube-apiserver.yaml. The kubelet reads every file there, also
       one that ends in .bak. It would start the stacked member again, or an API server with the old endpoints.

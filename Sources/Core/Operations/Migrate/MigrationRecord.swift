@@ -9,6 +9,7 @@ package struct MigrationRecord: Sendable, Codable, Hashable {
     package var address: IPAddress
 
     package init(name: String, address: IPAddress) { (self.name, self.address) = (name, address) }
+    package init(_ host: HostSpec) { self.init(name: host.name, address: host.address) }
   }
 
   /// The cluster's name in the configuration.
@@ -34,8 +35,8 @@ package struct MigrationRecord: Sendable, Codable, Hashable {
     self.init(name: spec.name, cluster: adopted, keyAlgorithm: spec.certificates.keyAlgorithm)
     (kubernetesVersion, etcdVersion) = (spec.kubernetesVersion, spec.etcdVersion)
     (imageRepository, imageTag, extraArguments) = (spec.imageRepository, spec.imageTag, spec.extraArguments)
-    nodes = spec.controlPlane.map { Machine(name: $0.name, address: $0.address) }
-    hosts = spec.hosts.map { Machine(name: $0.name, address: $0.address) }
+    nodes = spec.controlPlane.map(Machine.init)
+    hosts = spec.hosts.map(Machine.init)
   }
 
   /// Asks a node for its record.
