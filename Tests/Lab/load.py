@@ -3,7 +3,8 @@
 
 load.py fill PREFIX KEYS WRITES BYTES  writes values of BYTES bytes to KEYS keys in turn, as fast as it can, until it
                                        has made WRITES writes or the database is full
-load.py list PREFIX                    reads all keys that begin with PREFIX again and again. Prints "reading" first
+load.py list PREFIX                    reads all keys that begin with PREFIX again and again, on three connections.
+                                       Prints "reading" when an answer has come
 load.py steady RATE                    makes RATE small writes a second until SIGTERM. Prints "writing" after the
                                        first, and at the end their number and the seconds that the slowest took
 """
@@ -15,6 +16,7 @@ import os
 import signal
 import ssl
 import sys
+import threading
 import time
 
 
@@ -49,10 +51,10 @@ def read_all(prefix: str) -> None:
     member = connect()
     bounds = {"key": prefix.encode(), "range_end": prefix.encode() + b"\xff"}
     request = json.dumps({name: base64.b64encode(key).decode() for name, key in bounds.items()}).encode()
-    print("reading", flush=True)
     while True:
         member.request("POST", "/v3/kv/range", request)
         member.getresponse().read()
+        print("reading", flush=True)
 
 
 def steady(rate: int) -> None:
@@ -73,7 +75,8 @@ if __name__ == "__main__":
         case ["fill", prefix, keys, writes, size]:
             fill(prefix, int(keys), int(writes), int(size))
         case ["list", prefix]:
-            read_all(prefix)
+            for _ in range(3):
+                threading.Thread(target=read_all, args=[prefix]).start()
         case ["steady", rate]:
             steady(int(rate))
         case _:
