@@ -30,7 +30,8 @@ package struct StackedMembers {
       $0.link == .elsewhere && $0.readiness == .ready && $0.endpoints.allSatisfy(APIServerNode.isLoopback)
     }
     let areBlank = plane.spec.hosts.allSatisfy { survey.observed[$0.name]?.hasData($0.layout) == false }
-    guard let node, areBlank, plane.spec.adopted != nil else { return nil }
+    guard let node, areBlank, plane.spec.adopted != nil, Reservation(on: plane.spec.hosts, survey.observed) == nil
+    else { return nil }
     return Finding(
       .error, code: "migrate.not-begun", what: "the hosts have no members yet",
       why: "Kubernetes runs on kubeadm's own (stacked) etcd on \(node.host.name)",
