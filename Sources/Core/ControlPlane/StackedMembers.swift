@@ -25,12 +25,12 @@ package struct StackedMembers {
 
   /// That the configuration is of a cluster which is still on the nodes; nil unless all its hosts are blank, and an API server
   /// works with the etcd beside it.
-  static func unmoved(_ survey: ClusterSurvey, _ plane: ControlPlane) -> Finding? {
+  static func unmoved(_ observed: [String: ObservedHost], _ plane: ControlPlane) -> Finding? {
     let node = plane.nodes.first {
       $0.link == .elsewhere && $0.readiness == .ready && $0.endpoints.allSatisfy(APIServerNode.isLoopback)
     }
-    let areBlank = plane.spec.hosts.allSatisfy { survey.observed[$0.name]?.hasData($0.layout) == false }
-    guard let node, areBlank, plane.spec.adopted != nil, Reservation(on: plane.spec.hosts, survey.observed) == nil
+    let areBlank = plane.spec.hosts.allSatisfy { observed[$0.name]?.hasData($0.layout) == false }
+    guard let node, areBlank, plane.spec.adopted != nil, Reservation(on: plane.spec.hosts, observed) == nil
     else { return nil }
     return Finding(
       .error, code: "migrate.not-begun", what: "the hosts have no members yet",
