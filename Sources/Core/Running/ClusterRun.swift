@@ -187,7 +187,9 @@ public actor ClusterRun {
     Reservation(on: settings.spec.hosts, survey.observed)?.protect(from: &plan)
     if let plane = survey.controlPlane, !request.traits.handlesStackedMembers {
       plan.include(plane)
-      if plan.isRefused, let unmoved = StackedMembers.unmoved(survey.observed, plane) { plan.findings = [unmoved] }
+      if plan.isRefused, let unmoved = StackedMembers.unmoved(survey.observed, plane) {
+        (plan.stages, plan.findings, plan.alreadyRight) = ([], [unmoved], [:])
+      }
     }
     if !plan.isRefused {
       plan.findings += await PeerPorts(assessment: assessment).closed(beforeStarting: plan.newMembers)
