@@ -194,7 +194,11 @@ extension OnTheLab {
           node, "mkdir \(patches); echo '- --etcd-servers=x' >\(patches)/kube-apiserver.yaml", "rm -r \(patches)",
           "names etcd's endpoints"
         ),
-        (node, "cp \(manifest) \(manifest).bak", "rm \(manifest).bak", "reads \(manifest).bak too"),
+        // A running kubelet would restart the member, when the copy comes and when it goes.
+        (
+          node, "systemctl stop kubelet; cp \(manifest) \(manifest).bak", "rm \(manifest).bak; systemctl start kubelet",
+          "reads \(manifest).bak too"
+        ),
         (
           host, "mkdir -p /var/lib/etcd/member/snap; echo old >/var/lib/etcd/member/snap/db",
           "rm -r /var/lib/etcd/member", "move it away"

@@ -30,7 +30,8 @@ extension ExplanationSubject {
       migrate.manifest-copy
       The folder of static pods has a copy of etcd.yaml or kube-apiserver.yaml. The kubelet reads every file there, also
       one that ends in .bak. It would start the stacked member again, or an API server with the old endpoints.
-      fix: Move the copy out of that folder.
+      fix: Move the copy out of that folder, a node at a time. The kubelet restarts the pod, so one node alone is without
+      its API meanwhile.
 
       migrate.no-ca-key
       The new members need certificates from the CA that the stacked members trust, and no node has its key.

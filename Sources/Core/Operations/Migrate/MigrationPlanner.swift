@@ -56,8 +56,6 @@ struct MigrationPlanner {
     case .membersVoterDown?, .caKeyMissing?: return nil
     // The download would prolong the time with two voters.
     case .hostNoImage? where state.facts.voters.count == 1: finding.severity = .error
-    case .dataForeign? where finding.host.flatMap(state.facts.member(on:)) == nil:
-      finding.fix = "use another host; or, if no etcd uses that data, move it away, and run the same command again"
     default: break
     }
     return finding

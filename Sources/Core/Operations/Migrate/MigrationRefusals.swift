@@ -123,7 +123,9 @@ struct MigrationRefusals {
         "the manifests' folder on \(node.name) has a second file for etcd or the API server",
         why:
           "the kubelet reads \(node.manifestCopies.joined(separator: " and ")) too, and would bring the old pod back",
-        fix: "move each copy out of that folder, \(Self.again)")
+        fix:
+          "move each copy out of that folder, a node at a time: the kubelet restarts that pod. Wait until it is back, \(Self.again)"
+      )
     }
     found += state.nodes.filter(\.isUntouched).flatMap(ofBeginning)
     guard !state.nodes.contains(where: \.hasRecord), state.isStacked else { return found }

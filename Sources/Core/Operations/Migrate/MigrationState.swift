@@ -85,6 +85,11 @@ struct MigrationState {
   /// - Parameter takesSnapshot: Whether a snapshot comes first, if the plan begins a migration or changes members.
   func plan(_ stages: [Stage], _ findings: [Finding], takesSnapshot: Bool = true, isFinal: Bool = false) -> Plan {
     var (chain, findings) = ([Stage](), findings)
+    // No member is to be started from what a new host has.
+    for index in findings.indices where findings[index].code == FindingCode.dataForeign.rawValue {
+      findings[index].fix =
+        "use another host; or, if no etcd uses that data, move it away, and run the same command again"
+    }
     let isRefused = findings.contains { $0.severity == .error }
     for var stage in stages where !isRefused {
       stage.hosts.removeAll(where: \.steps.isEmpty)
