@@ -59,7 +59,7 @@ struct RaftCauses {
   private var reads: [Cause] {
     watch.members.compactMap { member in
       guard let seconds = member.activity?.seconds, let slow = member.rise(of: "etcd_server_slow_apply_total"),
-        let sent = member.rise(of: "etcd_network_client_grpc_sent_bytes_total"), slow >= 3, sent / seconds >= 20e6
+        let sent = member.rise(of: "etcd_network_client_grpc_sent_bytes_total"), slow >= 2, sent / seconds >= 20e6
       else { return nil }
       return Cause(
         kind: .largeReads, hosts: [member.name], what: "clients read large amounts of data",

@@ -132,7 +132,7 @@ extension OnTheLab {
       let reader = try Program(load("list", "/registry/pods/"), in: Repository.folder, environment: Lab.variables)
       defer { reader.signal(SIGKILL) }
       try #require(await reader.wrote("reading"))
-      try await expect("large-reads infra0", by: someone, ["--no-snapshot"])
+      try await expect("large-reads infra0", by: someone, ["--no-snapshot", "--watch", "10s"])
       reader.signal(SIGKILL)
 
       for wrong in [["--html", "no/such.html"], ["--snapshot", "no-such.db"]] {
