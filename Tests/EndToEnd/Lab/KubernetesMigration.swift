@@ -90,6 +90,21 @@ extension OnTheLab {
       try await site.expectExternal()
     }
 
+    @Test func `A saved plan is carried out, and after Ctrl-C the command finishes`() async throws {
+      let site = try await MigrationSite(nodes: 1)
+      try await site.succeed(site.command + ["--out", "saved.plan"])
+      for machine in Lab.hosts + site.nodes { try await machine.shell("test ! -e /etc/kubernetes/quorate") }
+
+      let stopped = try await site.start(reaching: "joining", on: "infra1", adding: ["--plan", "saved.plan"])
+      stopped.signal(SIGINT)
+      let ending = await stopped.ended()
+      #expect(ending.status == 130 && ending.everything.contains("quorate migrate --undo"), "\(ending.everything)")
+      let stale = try await site.run(["migrate", "--plan", "saved.plan", "--yes"])
+      #expect(stale.status == 1 && stale.errorOutput.contains("no longer the one"), "\(stale.everything)")
+      try await site.succeed(site.command)
+      try await site.expectExternal()
+    }
+
     @Test(arguments: [1, 3], 0..<3)
     func `Killed five times at random, the same command still finishes`(nodes: Int, round: Int) async throws {
       let site = try await MigrationSite(nodes: nodes)
@@ -228,6 +243,26 @@ extension OnTheLab {
       try await node.shell("kill -STOP $(pidof etcd)")
       try await expectRefusal(saying: "no member returned the member list")
     }
+  }
+}
+
+extension OnTheLab.KubernetesOnBareHosts {
+  @Test(.needsRecentMirror) func `A migration brings the new hosts what they lack`() async throws {
+    let site = try await MigrationSite(nodes: 1)
+    let refused = try await site.run(site.command)
+    #expect(refused.status == 1 && refused.errorOutput.contains("--install"), "\(refused.everything)")
+
+    let mirror = "\nspec:\n  install: {mirror: \"\(Mirror.url)\"}\n"
+    try site.someone.write(site.someone.read("cluster.yaml").replacing("\nspec:\n", with: mirror), to: "cluster.yaml")
+    try await Registry.serving(site.someone) {
+      try await Mirror.serving(Mirror.recent) {
+        let account = try await site.plane.during("migrate one node to bare hosts") {
+          try await site.someone.follow(.operation("migrate"), replacing: site.examples)
+        }
+        #expect(account.longestGap <= 15, "\(account)")
+      }
+    }
+    try await site.expectExternal()
   }
 }
 

@@ -49,10 +49,10 @@ struct MigrationSite {
   }
 
   /// Starts the command, and returns when a stage begins on a host.
-  func start(reaching stage: String, on host: String? = nil) async throws -> Program {
+  func start(reaching stage: String, on host: String? = nil, adding options: [String] = []) async throws -> Program {
     let turn = #""type":"host-started","stage":"\#(stage)""# + (host.map { #","host":"\#($0)""# } ?? "")
     while true {
-      let program = try someone.start(command + ["--output", "json"])
+      let program = try someone.start(command + options + ["--output", "json"])
       if await program.wrote(turn) { return program }
       let ending = await program.ended()
       try Task.checkCancellation()
@@ -102,7 +102,11 @@ struct MigrationSite {
           + "test ! -e /var/lib/etcd/member; test -s /var/lib/etcd-stacked/member/snap/db")
       #expect(left == "pki/apiserver-etcd-client.crt\npki/apiserver-etcd-client.key\npki/etcd/ca.crt\n")
     }
-    let members = try await Lab.call("run", "etcdctl", hosts[0].name, "member", "list")
+    // Hosts that were bare have no etcdctl.
+    let pair = "/etc/kubernetes/pki/apiserver-etcd-client"
+    let members = try await nodes[0].shell(
+      "etcdctl --cacert /etc/kubernetes/pki/etcd/ca.crt --cert \(pair).crt --key \(pair).key "
+        + "--endpoints https://\(hosts[0].address):2379 member list")
     #expect(members.split(separator: "\n").count == 3 && !members.contains(", cp"), "\(members)")
     try await hosts[0].shell("test -s /etc/kubernetes/pki/etcd/ca.key")
     try await succeed(["plan", "--detailed-exit-code"])
