@@ -34,9 +34,9 @@ import Testing
     let folder = FileManager.default.temporaryDirectory.appending(path: "quorate-operator-\(UUID().uuidString)")
     try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
     defer { try? FileManager.default.removeItem(at: folder) }
-    let file = folder.appending(path: "own")
-    try Data("#!/bin/sh\necho here; ls\n".utf8).write(to: file)
-    try FileManager.default.setAttributes([.posixPermissions: 0o755], ofItemAtPath: file.path)
+    // A shell writes it. If this process did, another test's child could hold it open ("Text file busy").
+    let written = await shell(#"printf '#!/bin/sh\necho here; ls\n' >own && chmod 755 own"#, in: folder.path)
+    try #require(written.ending == .ended(.exited(0)))
     let result = await run(["./own"], in: folder.path)
     #expect(String(decoding: result.output, as: UTF8.self) == "here\nown\n", "\(result)")
     let missing = await run(["./missing"], in: folder.path)
