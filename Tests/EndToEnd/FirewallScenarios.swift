@@ -57,10 +57,13 @@ private struct Firewall {
     }
   }
 
-  /// Closes a member's peer port.
+  /// Closes a member's peer port in both directions. Members send from that port on the streams that are open already, so
+  /// with only the way in closed they would keep their quorum for a moment.
   func close(_ member: Int, with target: String) async throws {
     let port = "\(laptop.ports[member * 3 + 1])"
-    try await laptop.succeed(entering + ["iptables", "-A", "INPUT", "-p", "tcp", "--dport", port, "-j", target])
+    for end in ["--dport", "--sport"] {
+      try await laptop.succeed(entering + ["iptables", "-A", "INPUT", "-p", "tcp", end, port, "-j", target])
+    }
   }
 
   func open() async throws { try await laptop.succeed(entering + ["iptables", "-F"]) }
