@@ -133,9 +133,13 @@ final class ConformanceListener: Sendable {
     port = UInt16(bigEndian: name.sin_port)
     descriptor = Mutex(listener)
     try expect(status, "no listener on \(address)")
+    // The thread has a descriptor of its own. After `stop`, another socket may get the listener's number.
+    let own = fcntl(listener, F_DUPFD_CLOEXEC, 0)
+    try expect(own >= 0, "no descriptor for the listener on \(address)")
     DetachedThread.start {
+      defer { close(own) }
       while true {
-        let peer = accept(listener, nil, nil)
+        let peer = accept(own, nil, nil)
         guard peer >= 0 else { return }
         _ = fcntl(peer, F_SETFD, FD_CLOEXEC)
         DetachedThread.start { Self.echo(peer) }

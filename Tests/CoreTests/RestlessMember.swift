@@ -24,6 +24,7 @@ struct RestlessMember {
     socket = listener
     let answer = Array(("HTTP/1.0 200 OK\r\n\r\n" + (text ?? "{\"health\":\"\(isHealthy)\"}")).utf8)
     DetachedThread.start {
+      defer { close(listener) }
       var refused = 0
       while true {
         let connection = accept(listener, nil, nil)
@@ -42,11 +43,8 @@ struct RestlessMember {
     }
   }
 
-  /// Ends it: `accept` returns.
-  func end() {
-    shutdown(socket, Int32(SHUT_RDWR))
-    close(socket)
-  }
+  /// Ends it: `accept` returns, and its thread closes the socket.
+  func end() { shutdown(socket, Int32(SHUT_RDWR)) }
 
   private struct Unusable: Error {}
 }
