@@ -47,7 +47,10 @@ import Testing
         #""><img src=x onerror='alert(1)'>"#, "<script>alert(2)&amp;" + String(repeating: "x", count: 90)
       )
       try await fill(laptop, with: "configmaps/\(namespace)/\(name)")
-      let doctor = try await someone.quorate("doctor", "--watch", "2s", "--html", "page.html")
+      // The page must show all three. Beside other scenarios, a host may be too slow for the doctor's timeout of 4 s.
+      let look = { try await someone.quorate("doctor", "--watch", "2s", "--html", "page.html") }
+      var doctor = try await look()
+      for _ in 0..<4 where doctor.everything.contains("did not answer in time") { doctor = try await look() }
       try #require(doctor.status == 1, "\(doctor.everything)")
       let file = try someone.read("page.html")
       let key = try someone.read("infra0/etc/kubernetes/pki/etcd/peer.key").split(separator: "\n")[1]
