@@ -259,9 +259,7 @@ import Testing
       try await site.compile("reply-after-cancel", as: "faulty", answer: "1h")
       let run = try site.laptop.someone.start(["apply", "--yes", "--plugin-dir", "plugins/reply-after-cancel"])
       #expect(await run.complained("waiting until it is told to stop"))
-      run.signal(SIGINT)
-      // The first Ctrl-C stops at the next step, the second one aborts.
-      #expect(await run.wrote("Stopping when the current step has ended"))
+      // Nothing is written yet, so the first Ctrl-C cancels the issuer.
       run.signal(SIGINT)
       let ended = await run.ended()
       #expect(ended.status == 130, "\(ended.everything)")
