@@ -25,7 +25,9 @@ extension OnTheLab {
       #expect(apply.output.contains("==> Update, one member at a time"))
       let order = apply.output.split(separator: "\n").filter { $0.contains("updated, healthy") }
         .compactMap { line in Lab.hosts.first { line.contains($0.member) }?.member }
-      #expect(order == ["infra0", "infra1", "infra2"])
+      // The kubelet restarts infra1 for its edited manifest. If it is still down, it goes first.
+      #expect(
+        order == ["infra0", "infra1", "infra2"] || order == ["infra1", "infra0", "infra2"], "\(apply.everything)")
       #expect(try await someone.quorate("verify").status == 0)
       #expect(
         try await Lab.hosts[1].shell("tr '\\0' ' ' < /proc/$(pidof etcd)/cmdline").contains("snapshot-count=10000"))
