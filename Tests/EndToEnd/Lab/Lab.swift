@@ -40,7 +40,7 @@ enum Lab {
 
   /// Where its images are from, and the one of its sandboxes.
   static let registry = isOldest ? "k8s.gcr.io" : "registry.k8s.io"
-  static let pauseImage = registry + (isOldest ? "/pause:3.2" : "/pause:3.10")
+  static let pauseImage = registry + "/pause:" + (isOldest ? "3.2" : kubernetes.hasPrefix("v1.33.") ? "3.10" : "3.10.1")
 
   /// The `apiVersion` of its kubeadm's configuration.
   static let kubeadmAPI = "kubeadm.k8s.io/" + (isOldest ? "v1beta2" : "v1beta4")

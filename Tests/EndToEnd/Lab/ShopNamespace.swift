@@ -64,7 +64,7 @@ struct ShopNamespace {
 
   private static let pod = """
     {hostNetwork: true, terminationGracePeriodSeconds: 1, tolerations: [{operator: Exists}], \
-    containers: [{name: pause, image: "registry.k8s.io/pause:3.10", imagePullPolicy: Never}]}
+    containers: [{name: pause, image: "\(Lab.pauseImage)", imagePullPolicy: Never}]}
     """
   private static let claim = """
     accessModes: [ReadWriteOnce], storageClassName: "", resources: {requests: {storage: 1Mi}}
