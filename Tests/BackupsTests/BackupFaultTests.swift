@@ -44,6 +44,27 @@ import Testing
     #expect(try await site.list(cluster) == [name: .unproven])
   }
 
+  @Test func `A snapshot in the same second as the last one waits for the next second`() async throws {
+    let first = try await site.take(cluster)
+    let second = try await site.take(later, afterSeconds: 0)
+    #expect(first.name < second.name && first.record.takenAt < second.record.takenAt)
+    #expect(second.record.takenAt == site.now().text)
+    #expect(try localFiles() == [first.name, first.name + ".json", second.name, second.name + ".json"])
+  }
+
+  @Test func `A snapshot does not take the name of one that another run is writing`() async throws {
+    let other = try SnapshotFile("\(site.ownFolder)/\(SnapshotFile.name(of: "etcd", at: site.now()))")
+    defer { other.discard() }
+    #expect(try await site.take(cluster, afterSeconds: 0).address > other.path)
+  }
+
+  @Test func `The store takes a snapshot that follows the last one at once`() async throws {
+    let first = try await site.save(cluster)
+    let second = try await site.send(try await site.take(later, afterSeconds: 0)).name
+    #expect(try await site.list(cluster) == [first: .unproven, second: .unproven])
+    #expect(try localFiles() == [])
+  }
+
   @Test func `An empty file that an earlier release called complete is listed as damaged`() async throws {
     let name = try await site.save(cluster, through: BackupSite.encrypt)
     var record = try #require(SnapshotRecord(json: site.store[name + ".json"] ?? []))
@@ -211,9 +232,10 @@ import Testing
   }
 
   @Test func `A file of the same name from another store is not taken for the snapshot`() async throws {
+    let before = site.clock.withLock { $0 }
     let name = try await site.save(cluster)
     let other = BackupSite.Cluster(network: 2)
-    site.pass(seconds: -1)
+    site.clock.withLock { $0 = before }
     let local = try await site.take(other)
     try #require(local.name == name)
     #expect(try await site.restore(name, into: cluster) == site.data(of: cluster))

@@ -58,6 +58,11 @@ final class BackupSite: Sendable {
 
   func pass(seconds: Int64) { clock.withLock { $0.time += seconds } }
 
+  /// Time passes at once when a command waits, a second at least.
+  private var waits: RunClock {
+    RunClock(now: { .now }, sleep: { self.pass(seconds: max(1, $0.components.seconds)) })
+  }
+
   var place: SnapshotPlace {
     var place = SnapshotPlace(elsewhere: store, address: "memory://backups")
     place.archive.now = now
@@ -83,8 +88,10 @@ final class BackupSite: Sendable {
   /// `snapshot save`, up to the file on this machine.
   ///
   /// - Parameter knowsHostsClock: Whether the hosts say what time it is.
-  func take(_ cluster: Cluster, through: [String]? = nil, knowsHostsClock: Bool = false) async throws -> SavedSnapshot {
-    pass(seconds: 1)
+  func take(
+    _ cluster: Cluster, afterSeconds: Int64 = 1, through: [String]? = nil, knowsHostsClock: Bool = false
+  ) async throws -> SavedSnapshot {
+    pass(seconds: afterSeconds)
     let bytes = try await data(of: cluster)
     let checked = try await SnapshotInput(path: "\(folder)/data-\(cluster.ids[0])-\(cluster.revision)").check()
     let id = try #require(EtcdID(cluster.lineage[0]))
@@ -98,13 +105,16 @@ final class BackupSite: Sendable {
       _ = write(descriptor, bytes, bytes.count)
       return taken
     }
-    return try await SnapshotSaving(of: "etcd", to: ownFolder, through: through, now: now, report: report).save(
-      from: members)
+    var saving = try SnapshotSaving(of: "etcd", to: ownFolder, through: through, now: now, report: report)
+    saving.clock = waits
+    return try await saving.save(from: members)
   }
 
   /// The rest of `snapshot save`.
   func send(_ saved: SavedSnapshot) async throws -> SavedSnapshot {
-    try await SnapshotSending(to: place, report: report).send(saved)
+    var sending = SnapshotSending(to: place, report: report)
+    sending.clock = waits
+    return try await sending.send(saved)
   }
 
   /// `snapshot save`.

@@ -45,6 +45,25 @@ import Testing
     }
   }
 
+  @Test func `A change goes ahead even if the name for its snapshot is taken`() async throws {
+    try await Laptop.scenario(members: 1) { laptop in
+      let someone = laptop.someone
+      try #require(try await someone.quorate("apply", "--yes").status == 0)
+      try #require(try await laptop.etcdctl(0, ["put", "kept", "yes"]).status == 0)
+      let first = try #require(try taken(try await someone.quorate("snapshot", "save", "--output", "json")).file)
+      let folder = URL(filePath: first).deletingLastPathComponent()
+      let others = (1...4).map { seconds in
+        let date = Date(timeIntervalSinceNow: Double(seconds)).ISO8601Format().filter { !"-:".contains($0) }
+        return folder.appending(path: "laptop-\(date).db")
+      }
+      for other in others { try Data().write(to: other) }
+      let restored = try await someone.quorate("restore", first, "--cluster", "laptop")
+      #expect(restored.status == 0, "\(restored.everything)")
+      #expect(try others.allSatisfy { try Data(contentsOf: $0).isEmpty })
+      #expect(try FileManager.default.contentsOfDirectory(atPath: folder.path).count { $0.hasSuffix(".db.json") } == 2)
+    }
+  }
+
   @Test func `Status and health show how old the last backup is, and end with 2 if that is more than the user allows`()
     async throws
   {

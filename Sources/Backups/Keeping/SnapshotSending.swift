@@ -8,6 +8,7 @@ package import QuorateCore
 package struct SnapshotSending: Sendable {
   private let place: SnapshotPlace
   private let report: BackupReport
+  var clock = RunClock.system
 
   package init(to place: SnapshotPlace, report: @escaping BackupReport) { (self.place, self.report) = (place, report) }
 
@@ -50,6 +51,8 @@ package struct SnapshotSending: Sendable {
         fix: "check the store, and any proxy in front of it; the next `quorate snapshot save` sends this snapshot again"
       )
     }
+    // While its second lasts, only the copy here keeps the next snapshot from getting the same name.
+    while place.archive.now().text == record.takenAt, await clock.pause(.milliseconds(50)) {}
     SnapshotFolder.remove(path)
     unlink(path + SnapshotArchive.unsentSuffix)
     return sent

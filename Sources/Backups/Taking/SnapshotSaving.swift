@@ -20,6 +20,7 @@ package struct SnapshotSaving: Sendable {
   /// Whether each member's failure is reported when it happens, as programs want it. Otherwise each reason is reported once,
   /// when it is known whom it is about.
   package var reportsEachFailure = false
+  var clock = RunClock.system
 
   /// Checks that the file can be written, before any host is asked.
   ///
@@ -31,14 +32,14 @@ package struct SnapshotSaving: Sendable {
     report: @escaping BackupReport
   ) throws(RunFailure) {
     (self.cluster, self.destination, self.through, self.now, self.report) = (cluster, destination, through, now, report)
-    try file(at: now()).discard()
+    try SnapshotFile.firstFree(from: now(), path: path).file.discard()
   }
 
   /// Asks one member after the other until a snapshot is whole, and gives it its name.
   package func save(from members: SnapshotMembers) async throws(RunFailure) -> SavedSnapshot {
-    let (date, warning) = members.date(at: now())
+    let (start, warning) = members.date(at: now())
     if let warning { report(.finding(warning)) }
-    let file = try file(at: date)
+    let (file, date) = try await SnapshotFile.dated(start, clock: clock, path: path)
     var record: SnapshotRecord
     do throws(RunFailure) {
       record = try await described(try await fill(file, from: members), in: file, at: date)
@@ -52,8 +53,8 @@ package struct SnapshotSaving: Sendable {
     return SavedSnapshot(address: file.path, record: record)
   }
 
-  private func file(at date: Instant) throws(RunFailure) -> SnapshotFile {
-    try SnapshotFile(try SnapshotFolder.path(destination, cluster: cluster, at: date, suffix: through?.first))
+  @Sendable private func path(at date: Instant) throws(RunFailure) -> String {
+    try SnapshotFolder.path(destination, cluster: cluster, at: date, suffix: through?.first)
   }
 
   private func fill(_ file: SnapshotFile, from members: SnapshotMembers) async throws(RunFailure) -> TakenSnapshot {

@@ -47,9 +47,11 @@ struct SurvivorRescue: Sendable {
   }
 
   private func take(from host: String, _ survey: ManagedRun.Survey) async throws -> String {
-    let (now, folder) = (ThisMachine.moment(), try ThisMachine.snapshotFolder(of: spec.name))
+    let (name, folder) = (spec.name, try ThisMachine.snapshotFolder(of: spec.name))
     SnapshotFile.makeFolders(folder)
-    let file = try SnapshotFile(try SnapshotFolder.path(folder + "/", cluster: spec.name, at: now))
+    let (file, date) = try await SnapshotFile.dated(ThisMachine.moment()) { date throws(RunFailure) in
+      try SnapshotFolder.path(folder + "/", cluster: name, at: date)
+    }
     let interruption = Interruption(cluster.interruptions)
     defer { interruption.end() }
     let taken: TakenSnapshot
@@ -69,7 +71,7 @@ struct SurvivorRescue: Sendable {
       file.discard()
       throw error
     }
-    let record = SnapshotRecord(taken, cluster: spec.name, at: now, through: nil, storedBytes: file.size)
+    let record = SnapshotRecord(taken, cluster: name, at: date, through: nil, storedBytes: file.size)
     try await DetachedThread.run { () throws(RunFailure) in try file.commit(record) }
     cluster.emit(.note("revision \(record.contents.revision), kept in \(file.path)", host: host))
     return file.path

@@ -65,22 +65,21 @@ struct SnapshotTaking: Sendable {
   /// Takes a snapshot into a new file in a folder, and creates the folder if it is missing.
   func keep(_ session: HostSession, in folder: String) async throws(RunFailure) -> (path: String, SnapshotRecord) {
     let (cluster, now) = (settings.spec.name, Instant(secondsSinceEpoch: Int64(settings.wallClock())))
-    let path = "\(folder)/\(SnapshotFile.name(of: cluster, at: now))"
-    let file = try await DetachedThread.run { () throws(RunFailure) in
-      SnapshotFile.makeFolders(folder)
-      return try SnapshotFile(path)
+    SnapshotFile.makeFolders(folder)
+    let (file, date) = try await SnapshotFile.dated(now, clock: settings.clock) {
+      "\(folder)/\(SnapshotFile.name(of: cluster, at: $0))"
     }
     let record: SnapshotRecord
     do throws(RunFailure) {
       let taken = try await take(session, to: file.descriptor)
-      record = SnapshotRecord(taken, cluster: cluster, at: now, through: nil, storedBytes: file.size)
+      record = SnapshotRecord(taken, cluster: cluster, at: date, through: nil, storedBytes: file.size)
     } catch {
       let cause = file.writeFailure() ?? error
       file.discard()
       throw cause
     }
     try await DetachedThread.run { () throws(RunFailure) in try file.commit(record) }
-    return (path, record)
+    return (file.path, record)
   }
 
   private func contents(
