@@ -165,7 +165,7 @@ struct RandomKills {
       strike.cancel()
       guard ending.status == 128 + SIGKILL else {
         // It was faster than expected, and has done everything.
-        #expect(ending.status == 0, "\(last)\n\(said)ended by itself: \(ending.everything)")
+        try #require(ending.status == 0, "\(last)\n\(said)ended by itself: \(ending.everything)")
         seconds[kind] = begun.duration(to: .now) / .seconds(1)
         return
       }
@@ -174,7 +174,7 @@ struct RandomKills {
     }
     let begun = ContinuousClock.now
     let again = try await run(laptop, command)
-    #expect(again.status == 0, "\(last)\n\(said)once more: \(again.everything)")
+    try #require(again.status == 0, "\(last)\n\(said)once more: \(again.everything)")
     // What a killed run has done need not be done again, so a whole run takes at least as long.
     seconds[kind] = max(seconds[kind] ?? 0, begun.duration(to: .now) / .seconds(1))
   }
@@ -198,7 +198,8 @@ struct RandomKills {
   /// Checks from outside that everything is as if no run had been killed.
   func judge(_ laptop: Laptop, members: [Int]) async throws {
     let plan = try await run(laptop, ["plan", "--detailed-exit-code"])
-    #expect(plan.status == 0, "\(last)\n\(plan.everything)")
+    // The wait for the hashes would not end if a member were down.
+    try #require(plan.status == 0, "\(last)\n\(plan.everything)")
     let hashes = try await laptop.hashes(of: members)
     #expect(hashes.count == members.count && Set(hashes).count == 1, "\(last): \(hashes)")
     // No run comes back to a host that has left the configuration. A killed run's note stays in its /run until it reboots.
