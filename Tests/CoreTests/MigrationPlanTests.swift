@@ -174,6 +174,12 @@ import Testing
     #expect(MigrationInputs().undo().isEmpty && MigrationInputs().undo().errors == [])
   }
 
+  @Test func `Going back before the first step does not read as a finished migration`() {
+    let plan = MigrationInputs().undo()
+    #expect(plan.findings.map(\.what) == ["there is no migration to undo"])
+    #expect(!plan.goal.nothingToDo(in: "etcd", isPart: false).contains("done"))
+  }
+
   /// One node, whose second voter has died while the third member was a learner.
   private var stranded: MigrationInputs {
     var inputs = MigrationInputs(nodes: 1, after: .saving)

@@ -53,12 +53,6 @@ public struct ClusterSurvey: Sendable {
     return besidesRestore(lost + rest.filter { !lost.contains($0) }, spec)
   }
 
-  /// The findings of a look at members and API servers, without advice that would disturb a migration or other unfinished work.
-  package func besidesOtherWork(_ findings: [Finding], _ plane: ControlPlane) -> [Finding] {
-    if let reservation = Reservation(on: plane.spec.hosts, observed) { return reservation.advising(findings) }
-    return StackedMembers.unmoved(observed, plane).map { [$0] } ?? findings
-  }
-
   /// What the members answered, each asked alone.
   ///
   /// - Parameter others: Further hosts that were asked.

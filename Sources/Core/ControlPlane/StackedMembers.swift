@@ -23,21 +23,6 @@ package struct StackedMembers {
     }
   }
 
-  /// That the configuration is of a cluster which is still on the nodes; nil unless all its hosts are blank, and an API server
-  /// works with the etcd beside it.
-  static func unmoved(_ observed: [String: ObservedHost], _ plane: ControlPlane) -> Finding? {
-    let node = plane.nodes.first {
-      $0.link == .elsewhere && $0.readiness == .ready && $0.endpoints.allSatisfy(APIServerNode.isLoopback)
-    }
-    let areBlank = plane.spec.hosts.allSatisfy { observed[$0.name]?.hasData($0.layout) == false }
-    guard let node, areBlank, plane.spec.adopted != nil, Reservation(on: plane.spec.hosts, observed) == nil
-    else { return nil }
-    return Finding(
-      .error, code: "migrate.not-begun", what: "the hosts have no members yet",
-      why: "Kubernetes runs on kubeadm's own (stacked) etcd on \(node.host.name)",
-      fix: "to move it to these hosts: quorate migrate")
-  }
-
   /// Replaces what was found on these hosts. Those findings compare them with what Quorate would make, and its advice would do harm.
   func replacing(_ findings: [Finding]) -> [Finding] {
     guard !isEmpty else { return findings }

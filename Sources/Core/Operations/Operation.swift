@@ -16,6 +16,9 @@ protocol Operation: Sendable, Codable, Hashable {
   /// What an unfinished run means for the cluster; nil: what the stages say is all.
   static func standing(of plan: Plan, after report: RunReport) -> OperationStanding?
 
+  /// That the cluster waits for this verb; nil: it does not. Looks and other verbs' refusals then say only this.
+  static func dueFirst(_ observed: [String: ObservedHost], _ plane: ControlPlane) -> Finding?
+
   /// What a run must know of it.
   var traits: OperationTraits { get }
   /// The request that checks afterwards that nothing is left to do; nil: the same one.
@@ -72,6 +75,8 @@ extension Operation {
   }
 
   static func standing(of plan: Plan, after report: RunReport) -> OperationStanding? { nil }
+
+  static func dueFirst(_ observed: [String: ObservedHost], _ plane: ControlPlane) -> Finding? { nil }
 
   var afterwards: PlanRequest? { nil }
 

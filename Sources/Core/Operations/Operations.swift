@@ -8,6 +8,19 @@ enum Operations {
   ]
 }
 
+extension ClusterSurvey {
+  /// That a verb must run before any other can; nil: none must.
+  func dueFirst(_ plane: ControlPlane) -> Finding? {
+    Operations.all.lazy.compactMap { $0.dueFirst(observed, plane) }.first
+  }
+
+  /// The findings of a look at members and API servers, without advice that would disturb work that is due or unfinished.
+  package func besidesOtherWork(_ findings: [Finding], _ plane: ControlPlane) -> [Finding] {
+    if let reservation = Reservation(on: plane.spec.hosts, observed) { return reservation.advising(findings) }
+    return dueFirst(plane).map { [$0] } ?? findings
+  }
+}
+
 extension Goal {
   /// The verb whose goal it is.
   var operation: any Operation.Type { Operations.all.first { $0.goal == self } ?? Apply.self }

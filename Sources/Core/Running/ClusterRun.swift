@@ -187,8 +187,8 @@ public actor ClusterRun {
     Reservation(on: settings.spec.hosts, survey.observed)?.protect(from: &plan)
     if let plane = survey.controlPlane, !request.traits.handlesStackedMembers {
       plan.include(plane)
-      if plan.isRefused, let unmoved = StackedMembers.unmoved(survey.observed, plane) {
-        (plan.stages, plan.findings, plan.alreadyRight) = ([], [unmoved], [:])
+      if plan.isRefused, let due = survey.dueFirst(plane) {
+        (plan.stages, plan.findings, plan.alreadyRight) = ([], [due], [:])
       }
     }
     if !plan.isRefused {

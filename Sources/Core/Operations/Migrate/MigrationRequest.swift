@@ -59,6 +59,25 @@ struct Migrate: Operation {
       text: risk + "the same command continues, and quorate migrate --undo goes back", isOver: false)
   }
 
+  /// Not "already done": after `--undo`, that would read as a finished migration.
+  static func nothingToDo(in cluster: String, isPart: Bool) -> String {
+    isPart ? "Nothing else to do." : "Nothing to do."
+  }
+
+  /// It is due if all hosts are blank, and an API server works with the etcd beside it.
+  static func dueFirst(_ observed: [String: ObservedHost], _ plane: ControlPlane) -> Finding? {
+    let node = plane.nodes.first {
+      $0.link == .elsewhere && $0.readiness == .ready && $0.endpoints.allSatisfy(APIServerNode.isLoopback)
+    }
+    let areBlank = plane.spec.hosts.allSatisfy { observed[$0.name]?.hasData($0.layout) == false }
+    guard let node, areBlank, plane.spec.adopted != nil, Reservation(on: plane.spec.hosts, observed) == nil
+    else { return nil }
+    return Finding(
+      .error, code: "migrate.not-begun", what: "the hosts have no members yet",
+      why: "Kubernetes runs on kubeadm's own (stacked) etcd on \(node.host.name)",
+      fix: "to move it to these hosts: quorate migrate")
+  }
+
   var traits: OperationTraits {
     var traits = OperationTraits(pointsControlPlane: true, handlesStackedMembers: true, allowsUnreachableHosts: true)
     if request.undoes {

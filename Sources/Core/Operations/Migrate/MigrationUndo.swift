@@ -12,7 +12,7 @@ struct MigrationUndo {
       return state.plan([], [tooLate(gone)])
     }
     let hasJoined = state.spec.hosts.contains { facts.member(on: $0.name) != nil }
-    guard state.isUnderWay || hasJoined else { return state.plan([], findings) }
+    guard state.isUnderWay || hasJoined else { return state.plan([], findings + [notBegun]) }
 
     if let node = state.nodes.first, needsRescue(node) { return rescue(node) }
     let silent = state.nodes.filter { !state.serves($0) }
@@ -41,6 +41,12 @@ struct MigrationUndo {
       }
       return finding
     }
+  }
+
+  private var notBegun: Finding {
+    Finding(
+      .note, code: "migrate.not-begun", what: "there is no migration to undo",
+      why: "each node has its stacked member, and no new member has joined")
   }
 
   private func tooLate(_ node: StackedNode) -> Finding {
