@@ -26,7 +26,10 @@ package struct PlanCounts {
   package var changes = 0
   package var removals = 0
   package var certificates = 0
+  /// The hosts that have steps. One that the plan knows by two names counts once.
   package var hosts = 0
+  /// Those, and the ones that it leaves alone.
+  package var allHosts = 0
 
   /// `55 added, 9 changed, 12 certificates issued.`; removals are mentioned only if there were any.
   var doneText: String {
@@ -63,6 +66,13 @@ package struct PlanCounts {
         }
       }
     }
-    hosts = touched.count
+    let nameless = { (host: HostSpec) in
+      var host = host
+      host.name = ""
+      return host
+    }
+    let known = plan.hosts.filter { touched.contains($0.name) }
+    hosts = Set(known.map(nameless)).count + touched.subtracting(known.map(\.name)).count
+    allHosts = Set(plan.hosts.map(nameless)).count
   }
 }

@@ -137,7 +137,7 @@ struct PlanText {
       "\(counts.additions) to add, \(counts.changes) to change, "
       + (counts.removals == 0 ? "" : "\(counts.removals) to remove, ") + "\(counts.certificatesText) to issue, "
     return "Plan: " + (counts.changesFiles ? files : "steps ")
-      + "on \(counts.hosts) of \(plan.hosts.count) \(plan.hosts.count == 1 ? "host" : "hosts")."
+      + "on \(counts.hosts) of \(counts.allHosts) \(counts.allHosts == 1 ? "host" : "hosts")."
       + (plan.leftOut.isEmpty ? "" : "\n" + plan.leftOutText)
   }
 
