@@ -43,7 +43,7 @@ extension OnTheLab {
       let account = try await site.plane.during("migrate one node") {
         said = try await site.someone.follow(.operation("migrate"), replacing: site.examples).everything
       }
-      #expect(said.contains("two voters"), "\(said)")
+      #expect(said.contains("two voters") && said.contains("on 4 of 4 hosts"), "\(said)")
       // The client tries ten writes a second, so a second outage would show as more failures than one gap has.
       #expect(account.longestGap <= 15 && Double(account.failed) <= account.longestGap * 10 + 1, "\(account)")
       try await site.expectExternal()
@@ -248,7 +248,7 @@ extension OnTheLab {
 
 extension OnTheLab.KubernetesOnBareHosts {
   @Test(.needsRecentMirror) func `A migration brings the new hosts what they lack`() async throws {
-    let site = try await MigrationSite(nodes: 1)
+    let site = try await MigrationSite(nodes: Lab.nodes.count)
     let refused = try await site.run(site.command)
     #expect(refused.status == 1 && refused.errorOutput.contains("--install"), "\(refused.everything)")
 
@@ -256,10 +256,10 @@ extension OnTheLab.KubernetesOnBareHosts {
     try site.someone.write(site.someone.read("cluster.yaml").replacing("\nspec:\n", with: mirror), to: "cluster.yaml")
     try await Registry.serving(site.someone) {
       try await Mirror.serving(Mirror.recent) {
-        let account = try await site.plane.during("migrate one node to bare hosts") {
+        let account = try await site.plane.during("migrate to bare hosts, nodes: \(site.nodes.count)") {
           try await site.someone.follow(.operation("migrate"), replacing: site.examples)
         }
-        #expect(account.longestGap <= 15, "\(account)")
+        #expect(site.nodes.count == 1 ? account.longestGap <= 15 : account.failed == 0, "\(account)")
       }
     }
     try await site.expectExternal()
