@@ -62,6 +62,16 @@ keep() {
   [ "$2" = copy ] || { sync -f -- "$place" && mv -T -- "$data/member" "$data/member.copied"; } || exit 1
 }
 
+# Kills the node's own API server, which has no etcd just now. It would hold each request for 34 s, and the kubelet asks it
+# before it starts a pod. The API servers of other clusters may run here too, as pods: they do not have the node's CA.
+kill_api_server() {
+  for file in $(grep -l -s -x kube-apiserver /proc/[0-9]*/comm); do
+    process=${file%/comm}
+    # shellcheck disable=SC3013 # dash and busybox have -ef
+    [ ! "$process/root$folder/pki/etcd" -ef "$folder/pki/etcd" ] || kill -KILL "${process#/proc/}" 2>/dev/null
+  done
+}
+
 # OLD NEW SED-PROGRAM: changes the manifest, and waits until the member serves as that says. OLD and NEW are for `runs`.
 restart() {
   next=$folder/quorate/etcd.yaml.next
@@ -69,7 +79,7 @@ restart() {
   mv -f -T -- "$next" "$manifest" || exit 1
   await 90 lacks "$1" || die "the kubelet does not end the member"
   # A restarted kubelet starts the new pod at once (`restart_kubelet` in control-plane.sh).
-  runs "$2" || systemctl try-restart kubelet
+  runs "$2" || { kill_api_server; systemctl try-restart kubelet; }
   await 180 serves "$2" || die "the member does not serve: read its log in /var/log/pods/kube-system_etcd-*"
 }
 
