@@ -59,7 +59,7 @@ public enum EtcdChange: Sendable, Codable, Hashable {
     case .awaitCaughtUp(let host, _): "wait until \(host) has caught up with the leader"
     case .promote(let host): "give \(host) its vote"
     case .remove(let id, let name): name == "\(id)" ? "remove the member \(id)" : "remove the member \(name) (\(id))"
-    case .removeLearner(let host, _): "remove the learner \(host)"
+    case .removeLearner(let host, _): "remove \(host) if it is a learner"
     case .updatePeer(let host, let url): "tell the other members that \(host) is at \(url)"
     case .defragment: "defragment the member's database"
     case .compare(let revision): "check that all members have revision \(revision) and the same hash"

@@ -119,6 +119,7 @@ struct MigrationInputs {
       files[StackedNode.Copy.etcd.path(layout)] = Self.etcdManifest
       files[StackedNode.Copy.apiServer.path(layout)] = ControlPlaneInputs.manifest(Self.loopback)
       files[StackedNode.Copy.configuration.path(layout)] = Self.local
+      files[layout.reservation] = "reserved"
       files[MigrationRecord.path(layout)] = (try? RecordText.json(MigrationRecord(of: spec))).map {
         String(decoding: $0, as: UTF8.self)
       }

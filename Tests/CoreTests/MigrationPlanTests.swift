@@ -110,6 +110,17 @@ import Testing
     #expect(inputs.plan().errors.contains("migrate.host-down") && inputs.plan().isEmpty)
   }
 
+  @Test(arguments: [MigrationRequest.Phase.joining, .switching])
+  func `Without a quorum nobody is told to name another host, nor to go back where that is refused`(
+    phase: MigrationRequest.Phase
+  ) {
+    var inputs = MigrationInputs(nodes: 1, after: phase)
+    (inputs.down, inputs.hasQuorum) = (["a", "b", "c"], false)
+    let refusals = inputs.plan().findings.filter { $0.code.hasPrefix("migrate.") }
+    #expect(refusals.map(\.code) == ["migrate.no-quorum"])
+    #expect(refusals.first?.fix.contains("--undo") == inputs.undo().errors.isEmpty)
+  }
+
   @Test func `What cannot be done safely is refused, with a fix and without a step`() {
     let faults: [(code: String, make: (inout MigrationInputs) -> Void)] = [
       ("unhealthy", { $0.down = ["etcd-cp2"] }),

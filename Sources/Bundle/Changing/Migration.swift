@@ -5,6 +5,7 @@ internal import QuoratePKI
 /// From kubeadm's own (stacked) etcd to hosts of its own, while Kubernetes runs.
 extension ManagedCluster {
   private typealias Machine = MigrationRecord.Machine
+  private static let exampleHosts = "infra0=10.0.0.11 infra1=10.0.0.12 infra2=10.0.0.13"
 
   /// Writes the configuration of a migration, and changes nothing on any machine.
   ///
@@ -38,6 +39,12 @@ extension ManagedCluster {
         return try configuration(of: record, node: node.hostname, at: login.endpoint)
       }
       var record = try stackedCluster(on: node)
+      guard !named.isEmpty else {
+        throw RunFailure(
+          code: "usage.migrate", what: "no migration is under way, so there is none to continue or undo",
+          why: "\(login.name) has its stacked etcd, and no record of a migration",
+          fix: "to begin one, name the new hosts: \(Self.exampleHosts)")
+      }
       try Self.checkAreDistinct(named, nodes: record.nodes)
       record.hosts = named
       return try configuration(of: record, node: record.nodes.first?.name, at: login.endpoint)
@@ -58,6 +65,14 @@ extension ManagedCluster {
     guard change.report != nil, !change.plan.onlyResumes else { return change }
     if request.undoes {
       change.summary = "Kubernetes uses its stacked etcd, as before: \(change.summary)"
+      let missed = spec.hosts.map(\.name).filter { name in
+        change.plan.findings.contains { $0.isOfConnection && $0.host == name }
+      }
+      if !missed.isEmpty {
+        change.summary =
+          "Kubernetes uses its stacked etcd, as before. Not reached: \(missed.joined(separator: ", ")). "
+          + "Undo again when they are back, to remove the cluster's keys there."
+      }
     } else if request.until != .leaving {
       change.summary = "Stopped after the phase `\(request.until.rawValue)`: \(change.summary)"
     }
@@ -171,7 +186,7 @@ extension ManagedCluster {
         [
           RunFailure(
             code: "usage.migrate", what: "a migration needs three, five or seven new hosts",
-            why: "\(record.hosts.count) are named", fix: "name them: infra0=10.0.0.11 infra1=10.0.0.12 infra2=10.0.0.13"
+            why: "\(record.hosts.count) are named", fix: "name them: \(Self.exampleHosts)"
           )
         ], now: "nothing was written")
     }

@@ -43,7 +43,7 @@ struct ControlPlaneText {
     switch node.link {
     case .none: "-"
     case .balanced: node.endpoints.allSatisfy(APIServerNode.isLoopback) ? "loopback" : "a load balancer"
-    case .elsewhere: "another etcd"
+    case .elsewhere: node.endpoints.allSatisfy(APIServerNode.isLoopback) ? "loopback" : "another etcd"
     case .direct, .detached: (node.strangers + node.unknownMembers).isEmpty ? "the members" : "differ:"
     }
   }

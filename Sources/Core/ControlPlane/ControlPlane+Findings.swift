@@ -199,9 +199,10 @@ extension ControlPlane {
   private func note(_ node: APIServerNode) -> Finding? {
     let name = node.host.name
     if node.link == .elsewhere {
+      let place = node.endpoints.allSatisfy(APIServerNode.isLoopback) ? "an etcd on its own node" : "another etcd"
       return Finding(
         .warning, code: "control-plane.other-etcd", host: name,
-        what: "the kube-apiserver on \(name) keeps its objects in another etcd, and is left as it is",
+        what: "the kube-apiserver on \(name) keeps its objects in \(place), and is left as it is",
         why: "its endpoints are \(node.endpoints.joined(separator: ", "))",
         fix: "if these are this cluster's members by other names, add the names to the hosts' `serverSANs`; otherwise "
           + "remove the node from `controlPlane`")

@@ -33,7 +33,7 @@ enum ControlPlaneNode {
     let (role, limit) = (CertificateRole.apiserverEtcdClient, Probe.fileLimit)
     let read = [
       layout.authorityCertificate, layout.certificate(role), layout.pendingRequest(role), manifest(layout),
-      movedManifest(layout),
+      movedManifest(layout), layout.reservation,
     ]
     let seen =
       readerPaths(layout) + [

@@ -16,7 +16,10 @@ extension ClusterSurvey {
 
   /// The findings of a look at members and API servers, without advice that would disturb work that is due or unfinished.
   package func besidesOtherWork(_ findings: [Finding], _ plane: ControlPlane) -> [Finding] {
-    if let reservation = Reservation(on: plane.spec.hosts, observed) { return reservation.advising(findings) }
+    // The nodes may be all that answers.
+    let all = observed.merging(plane.nodes.map { ($0.host.name, $0.observed) }) { first, _ in first }
+    let reservation = Reservation(on: plane.spec.hosts + plane.spec.controlPlane, all)
+    if let reservation { return reservation.advising(findings) }
     return dueFirst(plane).map { [$0] } ?? findings
   }
 }

@@ -181,6 +181,45 @@ extension OnTheLab {
       try await site.expectExternal()
     }
 
+    @Test func `All new hosts die, and every command points to the way back`() async throws {
+      let site = try await MigrationSite(nodes: 1)
+      let before = try await site.kubeadmsWork()
+      let early = try await site.run(["migrate", "--undo", "--from", "ubuntu@\(site.nodes[0].address)"])
+      #expect(early.status == 64 && early.errorOutput.contains("no migration is under way"), "\(early.everything)")
+      try await site.succeed(site.command + ["--until", "join"])
+      for host in Lab.hosts { try await Lab.call("power-cut", host.name) }
+      _ = try await site.etcdctl("! etcdctl --command-timeout 5s put /without-a-quorum x")
+
+      let hurry = ["--connect-timeout", "2s"]
+      let status = try await site.run(["status"] + hurry).everything
+      #expect(status.contains("quorate migrate --undo"), "\(status)")
+      #expect(!status.contains("another etcd") && !status.contains("remove the node"), "\(status)")
+      let refused = try await site.run(["migrate", "--yes"] + hurry).everything
+      #expect(refused.contains("no member serves") && refused.contains("quorate migrate --undo"), "\(refused)")
+      let undone = try await site.succeed(["migrate", "--undo", "--yes"] + hurry).everything
+      #expect(undone.contains("Not reached: infra0, infra1, infra2"), "\(undone)")
+      try await site.expectStacked(as: before)
+    }
+
+    @Test func `A node dies for good, and the advice leads back without it`() async throws {
+      var site = try await MigrationSite(nodes: 3)
+      let dead = site.nodes.removeLast()
+      let before = try await site.kubeadmsWork()
+      try await site.succeed(site.command + ["--until", "switch"])
+      try await Lab.call("power-cut", dead.name)
+
+      let undo = ["migrate", "--undo", "--yes", "--connect-timeout", "2s"]
+      let unseen = try await site.run(undo).everything
+      #expect(unseen.contains("remove its entry"), "\(unseen)")
+      let entry = "    - {name: \(dead.name), address: \(dead.address)}\n"
+      try site.someone.write(site.someone.read("cluster.yaml").replacing(entry, with: ""), to: "cluster.yaml")
+      let refused = try await site.run(undo).everything
+      let advice = try #require(refused.firstMatch(of: /run on cp0: (etcdctl .*)/), "\(refused)")
+      try await site.nodes[0].shell(String(advice.1))
+      try await site.succeed(undo)
+      try await site.expectStacked(as: before)
+    }
+
     @Test func `What cannot be done safely is refused before any change`() async throws {
       let site = try await MigrationSite(nodes: 1)
       let (node, host) = (site.nodes[0], Lab.hosts[1])

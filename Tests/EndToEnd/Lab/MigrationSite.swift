@@ -5,7 +5,7 @@ import Testing
 struct MigrationSite {
   let someone: Operator
   let plane: ControlPlane
-  let nodes: [LabHost]
+  var nodes: [LabHost]
 
   static let manifests = "/etc/kubernetes/manifests"
 
@@ -99,7 +99,8 @@ struct MigrationSite {
     for node in nodes {
       let left = try await node.shell(
         "! pidof etcd; cd /etc/kubernetes; ls pki/etcd/* pki/apiserver-etcd-client.*; test ! -e manifests/etcd.yaml; "
-          + "test ! -e /var/lib/etcd/member; test -s /var/lib/etcd-stacked/member/snap/db")
+          + "test ! -e quorate/reserved.json; test ! -e /var/lib/etcd/member; test -s /var/lib/etcd-stacked/member/snap/db"
+      )
       #expect(left == "pki/apiserver-etcd-client.crt\npki/apiserver-etcd-client.key\npki/etcd/ca.crt\n")
     }
     // Hosts that were bare have no etcdctl.

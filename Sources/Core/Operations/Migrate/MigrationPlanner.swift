@@ -67,10 +67,10 @@ struct MigrationPlanner {
     guard state.isStacked, let record = MigrationRecord(of: state.spec) else { return [] }
     let reservation = Reservation(
       goal: Migrate.goal.rawValue, since: input.now.text,
-      fix: "to finish it: quorate migrate. To go back: quorate migrate --undo")
+      fix: "to finish the migration: quorate migrate. To go back: quorate migrate --undo")
     do {
       let (record, reservation) = (try RecordText.json(record), try reservation.json)
-      let nodes = state.nodes.map { HostSteps(host: $0.name, steps: $0.saving(state.configMap, record)) }
+      let nodes = state.nodes.map { HostSteps(host: $0.name, steps: $0.saving(state.configMap, record, reservation)) }
       let hosts = input.hosts.filter { $0.seen($0.host.layout.reservation).kind == .absent }.map { host in
         let path = host.host.layout.reservation
         let folders = HostComparison(input: input).missingFolders(for: [path], host)
@@ -159,11 +159,12 @@ struct MigrationPlanner {
     guard state.isUnderWay else { return [] }
     let isJoined = input.membership?.joining.isEmpty != false
     let done: MigrationRequest.Phase = isSwitched ? .switching : isJoined ? .joining : .saving
+    let condition = state.strangers.isEmpty ? "" : ", but only without the members that are on no configured machine"
     return [
       Finding(
         .note, code: "migrate.continued", what: "a migration is under way, and is past the phase `\(done.rawValue)`",
         why: state.nodes.allSatisfy { $0.member != nil }
-          ? "it can still be undone" : "a stacked member has left, so it can no longer be undone")
+          ? "it can still be undone" + condition : "a stacked member has left, so it can no longer be undone")
     ]
   }
 }

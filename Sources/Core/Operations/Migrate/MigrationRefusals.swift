@@ -28,7 +28,9 @@ struct MigrationRefusals {
       return refuse(
         "node-unseen", on: node.name, "the node \(node.name) cannot be looked at",
         why: failure.map { "\($0.what): \($0.why)" } ?? "it did not finish its answer",
-        fix: "bring it back, or correct its `ssh` under `controlPlane`; \(Self.again)")
+        fix:
+          "bring it back, or correct its `ssh` under `controlPlane`; if it is gone for good, remove its entry there; "
+          + Self.again)
     }
     for node in state.nodes {
       for command in node.kubeadmRuns.prefix(1) {
@@ -66,12 +68,16 @@ struct MigrationRefusals {
 
   /// That members are on machines that the configuration does not name.
   var strangers: [Finding] {
-    state.strangers.map { member in
+    let node = state.nodes.first(where: state.serves)
+    let login = node.map { node in
+      " --cacert \(node.layout.authorityCertificate) --cert \(node.layout.certificate(.peer)) --key \(node.layout.key(.peer))"
+    }
+    return state.strangers.map { member in
       refuse(
         "unknown-member", "the member \(member.label) is on no machine of the configuration",
         why: "it is at \(member.peerURLs.joined(separator: ", ")), and an API server may depend on it",
-        fix: "name its machine under `controlPlane` or `hosts`; if that is gone for good: etcdctl member remove "
-          + "\(member.id)")
+        fix: "name its machine under `controlPlane` or `hosts`; if that is gone for good, run on "
+          + "\(node?.name ?? "a node"): etcdctl\(login ?? "") member remove \(member.id)")
     }
   }
 
@@ -85,18 +91,23 @@ struct MigrationRefusals {
   /// Why the members cannot be compared with the hosts.
   var ofUnseenCluster: [Finding] {
     let silent = input.findings.filter { $0.isOfConnection && $0.severity == .error }
+    // Hosts that cannot be reached may serve all the same. Only a stacked member can tell that they do not.
+    if state.isUnderWay, state.isStacked, !state.hasQuorum,
+      silent.isEmpty || state.nodes.contains(where: { $0.member != nil })
+    {
+      return silent + [
+        refuse(
+          "no-quorum", "no member serves, so the API of Kubernetes is down",
+          why: "too many members are down, or cannot reach each other",
+          fix: "bring back members until more than half of them run, \(Self.again)"
+            + (state.nodes.count == 1 && state.nodes.allSatisfy(\.usesOwnMember) ? ways : ""))
+      ]
+    }
     if let host = silent.first?.host, state.nodes.contains(where: \.hasRecord) {
       return silent + [
         refuse(
           "host-down", on: host, "the migration cannot go on without \(host)", why: "each new host must get its member",
           fix: "bring it back, or give its entry under `hosts` another name and address; \(Self.again)" + ways)
-      ]
-    }
-    if state.isUnderWay, state.isStacked, !state.hasQuorum {
-      return [
-        refuse(
-          "no-quorum", "no member serves", why: "too many members are down, or cannot reach each other",
-          fix: "bring them back, \(Self.again)" + (state.nodes.count == 1 ? ways : ""))
       ]
     }
     guard input.membership == nil, state.isStacked || input.hosts.isEmpty else { return [] }

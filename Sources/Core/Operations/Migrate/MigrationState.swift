@@ -68,15 +68,16 @@ struct MigrationState {
     return [.apiDowntime(on: node.name)]
   }
 
-  /// The stage that removes the records. It is the last one, so a run that is killed before it is done again.
+  /// The stage that removes the records and reservations. It is the last one, so a run that is killed before it is done again.
   var closing: Stage {
-    let paths =
-      nodes.map { ($0.name, MigrationRecord.path($0.layout)) }
-      + input.hosts.map { ($0.host.name, $0.host.layout.reservation) }
+    let files =
+      nodes.map { ($0.name, [$0.layout.reservation, MigrationRecord.path($0.layout)]) }
+      + input.hosts.map { ($0.host.name, [$0.host.layout.reservation]) }
     return Stage(
       id: .closing, after: [], rollout: .together,
-      hosts: paths.map { name, path in
-        HostSteps(host: name, steps: [.execute(HostCommand(["rm", "-f", "--", path], summary: "remove \(path)"))])
+      hosts: files.map { name, paths in
+        HostSteps(
+          host: name, steps: paths.map { .execute(HostCommand(["rm", "-f", "--", $0], summary: "remove \($0)")) })
       })
   }
 

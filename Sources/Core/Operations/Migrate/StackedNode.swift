@@ -18,7 +18,7 @@ struct StackedNode {
     let read = [layout.staticPodManifest, MigrationRecord.path(layout)] + Copy.allCases.map { $0.path(layout) }
     let look = HostCommand(script.words + ["look", layout.kubernetesFolder], timeoutSeconds: 20)
     return read.map { .file(path: $0, limit: Probe.fileLimit) }
-      + (pairs(layout) + [layout.authorityKey]).map { .file(path: $0, limit: 0) }
+      + (pairs(layout) + [layout.authorityKey, layout.reservation]).map { .file(path: $0, limit: 0) }
       + [TCPSockets.probe, .command(id: lookID, look)]
   }
 
@@ -46,6 +46,7 @@ struct StackedNode {
   /// Whether the kubelet runs the member, or tries to.
   var hasManifest: Bool { file(layout.staticPodManifest).kind != .absent }
   var hasRecord: Bool { file(MigrationRecord.path(layout)).kind != .absent }
+  var isReserved: Bool { file(layout.reservation).kind != .absent }
   /// Whether no migration has changed anything there.
   var isUntouched: Bool { hasManifest && !hasRecord }
   var hasAuthorityKey: Bool { file(layout.authorityKey).kind == .regular }
@@ -100,17 +101,18 @@ struct StackedNode {
 
   // MARK: steps
 
-  /// Copies what is still as kubeadm wrote it, and writes the record last. Empty if all is there.
-  func saving(_ configMap: KubeadmConfigMap?, _ record: [UInt8]) -> [Step] {
-    let original: [(String, [UInt8]?)] = [
-      (Copy.etcd.path(layout), file(layout.staticPodManifest).content),
-      (Copy.apiServer.path(layout), server.manifest.flatMap { isOwn($0.endpoints) ? $0.file.content : nil }),
-      (Copy.configuration.path(layout), configMap.flatMap { $0.endpoints.isEmpty ? Array($0.text.utf8) : nil }),
-      (MigrationRecord.path(layout), record),
+  /// Copies what is still as kubeadm wrote it, then writes the record and the reservation. Empty if all is there.
+  func saving(_ configMap: KubeadmConfigMap?, _ record: [UInt8], _ reservation: [UInt8]) -> [Step] {
+    let copy = "a copy, for the way back"
+    let wanted: [(String, [UInt8]?, String)] = [
+      (Copy.etcd.path(layout), file(layout.staticPodManifest).content, copy),
+      (Copy.apiServer.path(layout), server.manifest.flatMap { isOwn($0.endpoints) ? $0.file.content : nil }, copy),
+      (Copy.configuration.path(layout), configMap.flatMap { $0.endpoints.isEmpty ? Array($0.text.utf8) : nil }, copy),
+      (MigrationRecord.path(layout), record, "so that anybody can continue"),
+      (layout.reservation, isReserved ? nil : reservation, "so that other commands know of the migration"),
     ]
-    let writes = original.compactMap { path, bytes -> Step? in
+    let writes = wanted.compactMap { path, bytes, reason -> Step? in
       guard let bytes, bytes != file(path).content else { return nil }
-      let reason = path == MigrationRecord.path(layout) ? "so that anybody can continue" : "a copy, for the way back"
       return .write(
         FileChange(
           file: DesiredFile(path: path, mode: 0o600, content: .bytes(bytes)), seen: file(path), reasons: [reason]))
