@@ -91,8 +91,7 @@ struct ManagedRun: Sendable {
       async let surveyed = look(comparingHashes)
       let unlocked = try await locked
       survey = try await surveyed
-      // The last steps of a run that was killed may have ended while the hosts were looked at.
-      if await run.followsEndedRun { survey = try await look(comparingHashes) }
+      if await run.followsEndedRun { survey = try await run.surveyAfterEndedRun(comparingHashes: comparingHashes) }
       if !unlocked.isEmpty { await run.leaveOut(unlocked, of: &survey) }
     } else {
       survey = try await look(comparingHashes)
